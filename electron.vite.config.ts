@@ -104,6 +104,8 @@ function firstScreenChunks(): Plugin {
   const ofPage = new Set<string>()
   const ofWorkers = new Set<string>()
   const groups = [
+    // A worker must not load the entry, which starts the page.
+    { name: 'texts', test: (id: string) => ofEntry.has(id) && ofWorkers.has(id) },
     { name: 'start', test: (id: string) => ofEntry.has(id) },
     { name: 'shared', test: (id: string) => ofPage.has(id) && ofWorkers.has(id) },
     { name: 'shell', test: (id: string) => ofPage.has(id) },
@@ -206,10 +208,6 @@ const renderer = {
     __VUE_OPTIONS_API__: 'true',
     __VUE_PROD_DEVTOOLS__: 'false',
     __VUE_PROD_HYDRATION_MISMATCH_DETAILS__: 'false',
-    __VUE_I18N_FULL_INSTALL__: 'true',
-    __VUE_I18N_LEGACY_API__: 'false',
-    __INTLIFY_PROD_DEVTOOLS__: 'false',
-    __INTLIFY_DROP_MESSAGE_COMPILER__: 'false',
   },
   build: {
     target: CHROME_TARGET,

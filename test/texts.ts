@@ -5,7 +5,7 @@ import { expect } from 'vitest'
 import { addCatalogues } from '#core/base/i18n/template'
 
 const cwd = path.join(import.meta.dirname, '../src')
-for (const file of globSync('{*,*/*,main/console/*,main/console/engines/drivers/*}/zh-CN.json', { cwd }))
+for (const file of globSync('{*,*/*,renderer/src/*,main/console/*,main/console/engines/drivers/*}/zh-CN.json', { cwd }))
   addCatalogues(JSON.parse(readFileSync(path.join(cwd, file), 'utf8')))
 
 // An expectation that states only the English of a record is compared with all but its translations.

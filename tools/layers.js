@@ -3,7 +3,7 @@
 export const TEST_PACKAGES = ['vitest', 'fast-check', '@vue/test-utils', 'happy-dom']
 const WORDS = ['src/core/base', 'src/core/observation']
 const CORES = ['src/core', 'src/managed/core']
-const VUE = ['vue', 'vue-router', 'pinia', 'vue-i18n', 'lucide-vue-next']
+const VUE = ['vue', 'vue-router', 'pinia', 'lucide-vue-next']
 const R = 'src/renderer/src'
 const FEATURE_MAY = ['src/contract', ...CORES, `${R}/ui`, `${R}/components`, `${R}/composables`, `${R}/bridge`]
 /** The libraries that speak to engines. */
@@ -378,7 +378,6 @@ export const LAYERS = [
     'vue',
     'vue-router',
     'pinia',
-    'vue-i18n',
     'chart.js',
   ]),
   // Parts of pages that several features show.

@@ -12,7 +12,7 @@ import {
 
 export interface Tally {
   readonly up: number
-  /** The other members, by the `key` of their state in field-messages.ts. `name` is that of the first. */
+  /** The other members, by the `key` of their state in field-labels.ts. `name` is that of the first. */
   readonly others: readonly {
     readonly key: string
     readonly n: number

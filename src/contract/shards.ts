@@ -25,7 +25,6 @@ export const COMMIT_PROTOCOLS = ['two-phase', 'three-phase'] as const satisfies 
 const THREE_PHASE_RISK = t`Three-phase commit is for learning only. During a partition, one group may commit a transaction that another aborts.`
 export const THREE_PHASE_WARNING = THREE_PHASE_RISK.en
 export const ALREADY_BALANCED = t`Nothing to balance: no group exceeds its slot limit, and replicas and leaders are evenly spread.`
-export const ALREADY_BALANCED_MESSAGE = ALREADY_BALANCED.en
 
 export interface ShardedClusterSpec {
   readonly protocol: ProtocolName

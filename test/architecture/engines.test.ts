@@ -30,7 +30,7 @@ const CONTAINERS =
   /main\/(docker\/|cli\/(containers|target)|desktop\/messages)|console\/(hosts\/|engines\/containers\/|cluster-spec\/compose|diagnosis\/logs\/host-script|operations\/repair\/host)/
 
 /** The shipped recordings are of particular engines. */
-const RECORDING_TITLES = /components\/first-steps\/messages\./
+const RECORDING_TITLES = /composables\/tour\/labels\.ts$|first-steps\/FirstSteps\.vue$/
 
 const nameIn = (text: string): string | undefined => NAMES.exec(text.replace(COMMENTS, '').replace(FORMATS, ''))?.[0]
 const placeholders = (text: string): string[] =>

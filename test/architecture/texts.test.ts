@@ -3,20 +3,20 @@ import path from 'node:path'
 import { parseSync, Visitor, type ESTree } from 'vite'
 import { describe, expect, it } from 'vitest'
 import type { Catalogue } from '#core/base'
-import { readCatalogues, updatedCatalogues } from '#scripts/texts/catalogues.mjs'
+import { codeOf, readCatalogues, updatedCatalogues } from '#scripts/texts/catalogues.mjs'
 import { importsOf, read, under } from './project'
 
-const NOT_CODE = /\.(test|fixture|en|zh-CN)\.ts$|\/bridge\/fake/
+const NOT_CODE = /\.(test|fixture)\.ts$|\/bridge\/fake/
 const SOURCES = under('src', /\.(ts|vue)$/)
   .filter(({ name }) => !NOT_CODE.test(name))
   .map(({ name }) => ({ name, source: read(name) }))
 const filesWith = (pattern: RegExp): string[] =>
   SOURCES.flatMap(({ name, source }) => (pattern.test(source) ? name : []))
-/** Parses only the modules that match, to stay quick. */
+/** Parses only the files that match, to stay quick. */
 const modulesWith = (pattern: RegExp, sources = SOURCES): { name: string; program: ESTree.Program }[] =>
   sources
-    .filter(({ name, source }) => name.endsWith('.ts') && pattern.test(source))
-    .map(({ name, source }) => ({ name, program: parseSync(name, source).program }))
+    .filter(({ source }) => pattern.test(source))
+    .map(({ name, source }) => ({ name, program: parseSync('source.ts', codeOf(name, source)).program }))
 
 const nameOf = (node: ESTree.Node): string => (node.type === 'Identifier' ? node.name : '')
 
@@ -64,16 +64,16 @@ describe('the catalogues', () => {
   })
 
   it('load on demand, except in processes and chunks of their own', () =>
-    expect(
-      filesWith(/^import .*\/(chinese|zh-CN(\.json)?)'/m).filter((name) => !/\/(chinese|zh-CN)\.ts$/.test(name)),
-    ).toEqual([
+    expect(filesWith(/^import .*\/(chinese|zh-CN\.json)'/m).filter((name) => !name.endsWith('/chinese.ts'))).toEqual([
       'src/main/agent/main.ts',
       'src/main/console/history-worker.ts',
       'src/main/console/hosts/remote/main.ts',
       'src/main/console/service.ts',
+      // Painted before the app loads, with a small catalogue of its own.
+      'src/renderer/src/app/last-known/draw.ts',
       // The theory's worker, and the pages that send it scenarios in every language.
       'src/renderer/src/composables/simulation/trials.ts',
-      'src/renderer/src/features/theory/useTheoryMessages.ts',
+      'src/renderer/src/features/theory/Page.vue',
     ]))
 })
 
@@ -86,18 +86,21 @@ describe('the source', () => {
     /\/receivers\/services\.ts$/,
     /\/drivers\/postgres\/(causes|logs)\.ts$/,
   ]
+  const LANGUAGE_NAMES = 'src/renderer/src/composables/labels/languages.ts'
   /** The window never shows their failures. Of a failed sign-in, it reads only the code. */
   const TERMINAL_ONLY = /^src\/main\/(cli|public-json|serve|console\/(archive|command-socket))[/.]/
 
   it('has no Chinese prose', () =>
-    expect(filesWith(/\p{Script=Han}/u).filter((name) => !PARSERS.some((each) => each.test(name)))).toEqual([]))
+    expect(filesWith(/\p{Script=Han}/u).filter((name) => !PARSERS.some((each) => each.test(name)))).toEqual([
+      LANGUAGE_NAMES,
+    ]))
 
   it('has no pair of languages', () =>
     expect(
       filesWith(/(?<!readonly )'zh-CN': /).filter(
         (name) => !/^src\/(core\/base\/i18n\/|contract\/texts\.ts)/.test(name),
       ),
-    ).toEqual([]))
+    ).toEqual([LANGUAGE_NAMES]))
 
   it('never branches on English wording', () =>
     expect(filesWith(/\.en\??\.(includes|startsWith|endsWith|match|search)\(|\.(test|exec)\([\w.?]+\.en\)/)).toEqual(
@@ -121,6 +124,9 @@ describe('the source', () => {
   it('names a command or a flag only in the terminal’s wording, unless the window has no way', () => {
     const own =
       /(?<![\w-])quorate (?!command\b|serve\b|restore|config check)[a-z]|--(accept-loss|max-pause|waive|to)(?![\w-])/
+    // Only a server's command line can issue the first token.
+    const withoutToken = (name: string, words: string): string =>
+      name.startsWith('src/renderer/') ? words.replace('quorate token create', '') : words
     const named: string[] = []
     for (const { name, program } of modulesWith(own)) {
       let terminalEnd = 0
@@ -129,8 +135,9 @@ describe('the source', () => {
           if (nameOf(callee) === 'bySurface') terminalEnd = Math.max(terminalEnd, terminal?.end ?? 0)
         },
         TaggedTemplateExpression({ tag, quasi, start }) {
-          const isText = nameOf(tag) === 't' || tag.type === 'CallExpression'
-          if (isText && start >= terminalEnd && own.test(wordsOf(quasi))) named.push(`${name}: ${wordsOf(quasi)}`)
+          const isText = ['t', 'tr'].includes(nameOf(tag)) || tag.type === 'CallExpression'
+          if (isText && start >= terminalEnd && own.test(withoutToken(name, wordsOf(quasi))))
+            named.push(`${name}: ${wordsOf(quasi)}`)
         },
       }).visit(program)
     }

@@ -5,8 +5,8 @@ import { stemOf } from '#contract/resources'
 import { ANY_REQUEST } from '#main/config/fields'
 import { jsonSchemaOf } from '#main/config/json-schema'
 import type { Schema } from '../../src/renderer/src/components/editing/form'
+import { FIELD_LABELS } from '../../src/renderer/src/components/editing/field-labels'
 import { LAYOUTS } from '../../src/renderer/src/components/editing/layout'
-import messages from '../../src/renderer/src/components/editing/messages.en'
 import { read, under } from './project'
 
 const components = under('src/renderer/src', /\.vue$/).map(({ name }) => ({
@@ -72,12 +72,11 @@ const WITHOUT_FORM = ['rule', 'silence', 'acceptance']
 it.each(RESOURCES.filter(({ kind }) => !WITHOUT_FORM.includes(kind)))(
   'every field of a $kind has a label',
   (resource) => {
-    const labels: Record<string, Record<string, string>> = messages.resources.labels
     const skipped = ['enabled', ...(LAYOUTS[resource.kind]?.elsewhere ?? [])]
     const keys = keysOf(jsonSchemaOf(resource.schema(ANY_REQUEST), true), '', skipped)
     expect(keys.length).toBeGreaterThan(1)
     expect(
-      keys.filter(([parent, key]) => ![parent, resource.kind, 'any'].some((scope) => labels[scope]?.[key])),
+      keys.filter(([parent, key]) => ![parent, resource.kind, 'any'].some((scope) => FIELD_LABELS[scope]?.[key])),
     ).toEqual([])
   },
 )

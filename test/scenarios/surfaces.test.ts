@@ -4,6 +4,7 @@ import path from 'node:path'
 import { expect, test } from 'vitest'
 import { rankOf, withOpenRecords } from '#contract/ranking'
 import { fieldsOf } from '#contract/state-fields'
+import { english } from '#core/base'
 import { overviewMarginOf, summarize } from '#contract/summaries'
 import { conditionOf, derive, domainsOf, impactOf, prospectsOf, withReportedLocations } from '#core/observe'
 import { unreachable } from '#core/observe/cluster.fixture'
@@ -17,9 +18,8 @@ import { KEPT, loadRecording } from '../bed/progress/recording'
 import { replay } from '../bed/progress/replay'
 
 const WORDS = {
-  t: (key, { n, place } = {}) => String(n ?? place ?? key),
   role: String,
-  translate: String,
+  translate: english,
   roles: String,
   terms: {},
   format: { duration: String, clock: String, number: String },
@@ -59,7 +59,7 @@ async function answersOf(view, kind: string, alerts) {
   const site = summarize(view, derivedStatus(info, view, nowMs()))
   const [shown, mirrored] = [derivation, site.status].map((each) => withOpenRecords(each, { alerts, incidents: [] }))
   const field = fieldsOf(derivation, conditionOf(shown), WORDS).find(({ id }) => id === 'tolerates')
-  const [tolerated, overview] = [Number(field?.trouble ?? field?.value), overviewMarginOf(derivation)]
+  const [tolerated, overview] = [Number(/\d+/.exec(field?.trouble ?? field?.value)?.[0]), overviewMarginOf(derivation)]
   const hosts = domainsOf([view]).filter(({ level }) => level === 'host')
   const failovers = predict(prospectsOf(view).groups, NO_EVIDENCE)
   const promisesSpare = tolerated > 0 && field.note === undefined

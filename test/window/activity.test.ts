@@ -1,10 +1,9 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { createPinia, disposePinia } from 'pinia'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { defineComponent, h, type App, type Plugin, type VNode } from 'vue'
+import { defineComponent, h, type App, type VNode } from 'vue'
 import { createMemoryHistory, createRouter } from 'vue-router'
 import type { ActivityFinding, ActivityQuery, ActivityReport, ActivitySeries } from '#contract/activity'
-import { createAppI18n } from '#renderer/app/i18n'
 import { createFakeConsole } from '#renderer/bridge/fake/serve'
 import RelatedActivity from '#renderer/components/activity/RelatedActivity.vue'
 import { provideConsole, useTime } from '#renderer/composables'
@@ -86,11 +85,7 @@ async function show({ named = NAMED, role = 'admin', query = '', content = (): V
     useTimeAddress()
     return () => h(UiRoot, content)
   })
-  const page = mount(shell, {
-    global: {
-      plugins: [(app: App) => provideConsole(app, client), pinia, createAppI18n() as unknown as Plugin, router],
-    },
-  })
+  const page = mount(shell, { global: { plugins: [(app: App) => provideConsole(app, client), pinia, router] } })
   onTestFinished(() => {
     page.unmount()
     disposePinia(pinia)

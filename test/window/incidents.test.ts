@@ -2,11 +2,11 @@
 import { flushPromises, mount, type DOMWrapper } from '@vue/test-utils'
 import { createPinia, disposePinia } from 'pinia'
 import { afterAll, expect, it, vi } from 'vitest'
-import { h, type App, type Plugin } from 'vue'
+import { h, type App } from 'vue'
 import { createMemoryHistory, createRouter } from 'vue-router'
 import { KNOWN_ENGINES } from '#console/engines/driver-table'
 import { TITLE_LIMITS } from '#contract/judgement'
-import { createAppI18n, setLanguage } from '#renderer/app/i18n'
+import { setLanguage } from '#renderer/app/i18n'
 import { createAppRouter } from '#renderer/app/router'
 import { createFakeConsole } from '#renderer/bridge/fake/serve'
 import { provideConsole, registerRuleMessages } from '#renderer/composables'
@@ -24,7 +24,7 @@ const RAW_ID = /\b(?=\d*[a-f])[\da-f]{15,}\b|\b[\da-f]{8}-[\da-f]{4}-|\brelation
 const READABLE_ID = /:\d+$|^.{0,7}$/
 
 const replayed = await replayedIncidents()
-const [fake, i18n] = [createFakeConsole('empty', false), createAppI18n()]
+const fake = createFakeConsole('empty', false)
 const router = createRouter({ history: createMemoryHistory(), routes: createAppRouter().options.routes })
 registerRuleMessages(KNOWN_ENGINES.flatMap(({ rules }) => rules))
 afterAll(() => vi.useRealTimers())
@@ -80,12 +80,12 @@ async function inspect(each: ReplayedIncident): Promise<string[]> {
         'div',
         places().map((place) => h('main', place)),
       ),
-    { global: { plugins: [(app: App) => provideConsole(app, client), pinia, i18n as unknown as Plugin, router] } },
+    { global: { plugins: [(app: App) => provideConsole(app, client), pinia, router] } },
   )
   await vi.waitFor(() => wrapper.get('li[data-incident]'), { interval: 1, timeout: 20_000 })
   const faults: string[] = []
   for (const language of ['en', 'zh-CN'] as const) {
-    await setLanguage(i18n, language)
+    await setLanguage(language)
     await flushPromises()
     const title = wrapper.get('article h2').text()
     if (IS_OVERLONG[language](title)) faults.push(`overlong: ${title}`)

@@ -1,7 +1,6 @@
-/** The UI explains every invariant that a run can violate, in both languages. */
-import { describe, expect, it } from 'vitest'
-import english from '#renderer/features/simulator/messages.en'
-import chinese from '#renderer/features/simulator/messages.zh-CN'
+/** The UI explains every invariant that a run can violate. */
+import { expect, it } from 'vitest'
+import { SIMULATOR_INVARIANT_LABELS } from '#renderer/features/simulator/labels'
 import { PROTOCOLS } from '#managed/sim'
 import { adapterOf } from '#managed/sim/protocols'
 
@@ -24,12 +23,7 @@ const COMMON_INVARIANTS = [
   'Convergence',
 ]
 
-describe.each([
-  ['English', english],
-  ['Chinese', chinese],
-] as const)('in %s', (_language, { simulator }) => {
-  it.each(PROTOCOLS)('every invariant of %s has an explanation', (protocol) => {
-    for (const name of [...adapterOf(protocol).invariants.map((invariant) => invariant.name), ...COMMON_INVARIANTS])
-      expect(simulator.invariants).toHaveProperty([name.split(':')[0] ?? ''])
-  })
+it.each(PROTOCOLS)('every invariant of %s has an explanation', (protocol) => {
+  for (const name of [...adapterOf(protocol).invariants.map((invariant) => invariant.name), ...COMMON_INVARIANTS])
+    expect(SIMULATOR_INVARIANT_LABELS).toHaveProperty([name.split(':')[0] ?? ''])
 })

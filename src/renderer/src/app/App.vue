@@ -1,6 +1,6 @@
 <script setup lang="ts">
-/** Root component: provides the UI messages, theme and language, and renders the shell around every page. */
-import { computed, provide, shallowRef, watch } from 'vue'
+/** Root component: applies the theme and language, and renders the shell around every page. */
+import { computed, watch } from 'vue'
 import {
   registerRuleMessages,
   failureText,
@@ -11,12 +11,13 @@ import {
   useToasts,
   type Toast,
 } from '../composables'
-import { Toasts, UI_MESSAGES, UiRoot, type ToastMessage } from '../ui'
+import { Toasts, UiRoot, type ToastMessage } from '../ui'
+import { locale } from '../ui/i18n'
 import { saveAppearance, loadAppearance } from './appearance'
-import { setLanguage, systemLanguage, uiMessagesOf, type AppI18n } from './i18n'
+import { setLanguage, systemLanguage } from './i18n'
 import Shell from './shell/Shell.vue'
 
-const props = defineProps<{ nonce?: string; i18n: AppI18n }>()
+defineProps<{ nonce?: string }>()
 const system = useSystem()
 const toasts = useToasts()
 const formatFailure = useFailureFormatter()
@@ -26,8 +27,6 @@ function toToastMessage({ failure, ...toast }: Toast): ToastMessage {
   return { ...toast, text: failureText(localized), ...(localized.detail === null ? {} : { detail: localized.detail }) }
 }
 const messages = computed(() => toasts.messages.map(toToastMessage))
-const localized = shallowRef(uiMessagesOf(props.i18n))
-provide(UI_MESSAGES, localized)
 watch(useEngines(), (engines) => registerRuleMessages(engines.flatMap(({ rules }) => rules)), { immediate: true })
 useTheme(() => (system.settingsLoaded ? system.settings.theme : loadAppearance().theme))
 watch(
@@ -35,15 +34,14 @@ watch(
   async (settings) => {
     if (!settings) return
     saveAppearance(settings)
-    await setLanguage(props.i18n, settings.language === 'system' ? systemLanguage() : settings.language)
-    localized.value = uiMessagesOf(props.i18n)
+    await setLanguage(settings.language === 'system' ? systemLanguage() : settings.language)
   },
   { immediate: true },
 )
 </script>
 
 <template>
-  <UiRoot :nonce="nonce" :locale="localized.locale">
+  <UiRoot :nonce="nonce" :locale="locale">
     <Shell />
     <Toasts :messages="messages" @gone="toasts.remove" />
   </UiRoot>

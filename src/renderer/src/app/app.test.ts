@@ -1,14 +1,13 @@
 import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
 import { createPinia, disposePinia, type Pinia } from 'pinia'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import type { App as VueApp, Plugin } from 'vue'
+import type { App as VueApp } from 'vue'
 import { createMemoryHistory, createRouter, type Router } from 'vue-router'
 import { createConsoleClient, type ConsoleClient } from '#wire/client'
 import type { SceneName } from '../bridge/fake/scenes'
 import { createFakeConsole, type FakeConsole } from '../bridge/fake/serve'
 import { provideConsole } from '../composables'
 import App from './App.vue'
-import { createAppI18n } from './i18n'
 import { createAppRouter } from './router'
 
 /** The whole window on a console made up in the page; `pass` lets its time go on. */
@@ -24,13 +23,8 @@ describe('the window', () => {
     router = createRouter({ history: createMemoryHistory(), routes: createAppRouter().options.routes })
     await router.push(path)
     pinia = createPinia()
-    const i18n = createAppI18n()
     const provideAll = { install: (app: VueApp) => provideConsole(app, client) }
-    wrapper = mount(App, {
-      props: { i18n },
-      attachTo: document.body,
-      global: { plugins: [provideAll, pinia, i18n as unknown as Plugin, router] },
-    })
+    wrapper = mount(App, { attachTo: document.body, global: { plugins: [provideAll, pinia, router] } })
     await pass(1_000)
   }
   async function pass(ms: number): Promise<void> {

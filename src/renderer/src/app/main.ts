@@ -1,18 +1,19 @@
 import { createPinia } from 'pinia'
-import { createApp, type Plugin } from 'vue'
+import { createApp } from 'vue'
 // At equal specificity, the shared styles below override those of the controls.
 import '../ui'
 import '@fontsource-variable/jetbrains-mono/wght.css'
 import '../ui/controls.css'
 import '../ui/layouts.css'
 import { OPEN_RECORDING } from '#contract/desktop-api'
+import type { Language } from '#core/base'
 import { connectConsole, desktopApi, notifyInBrowser } from '../bridge'
 import { provideConsole, useTime } from '../composables'
 import { usePlayer } from '../composables/recordings/player'
 import App from './App.vue'
 import { reportErrors } from './errors'
 import { escapeControlsBelow } from './escape-controls'
-import { createAppI18n, setLanguage, type Language } from './i18n'
+import { setLanguage } from './i18n'
 import { createAppRouter } from './router'
 
 /** Returns the CSP nonce for the styles that components insert; undefined if the page is served without one. */
@@ -23,22 +24,16 @@ function readCspNonce(): string | undefined {
 
 export async function mountApp(language: Language): Promise<void> {
   const desktop = desktopApi()
-  const i18n = createAppI18n()
-  const [client] = await Promise.all([connectConsole(), setLanguage(i18n, language)])
+  const [client] = await Promise.all([connectConsole(), setLanguage(language)])
   if ('isSignedIn' in client) {
     const { default: SignInPage } = await import('./sign-in/SignInPage.vue')
-    createApp(SignInPage, { i18n, singleSignOnUrl: client.singleSignOnUrl, isShared: client.isShared })
-      .use(i18n as unknown as Plugin)
-      .mount('#app')
+    createApp(SignInPage, { singleSignOnUrl: client.singleSignOnUrl, isShared: client.isShared }).mount('#app')
     return
   }
   const router = createAppRouter()
-  const app = createApp(App, { nonce: readCspNonce(), i18n })
+  const app = createApp(App, { nonce: readCspNonce() })
   provideConsole(app, client)
-  app
-    .use(createPinia())
-    .use(i18n as unknown as Plugin)
-    .use(router)
+  app.use(createPinia()).use(router)
   reportErrors(app)
   escapeControlsBelow(document.documentElement)
   app.mount('#app')

@@ -1,4 +1,5 @@
 import { createRouter, createWebHashHistory, type NavigationGuard, type Router, type RouteRecordRaw } from 'vue-router'
+import { SECTION_TITLES } from '../composables/labels/navigation'
 import { SECTIONS } from '../composables/navigation/pages'
 import Home from './Home.vue'
 import { CLUSTER_PAGES, FEATURE_ROUTES, SECTION_PAGES } from './pages'
@@ -21,7 +22,7 @@ const routes: readonly RouteRecordRaw[] = [
     path: `/${section}`,
     component: () => import('./shell/SectionLayout.vue'),
     props: { section },
-    meta: { title: `${section}.title` },
+    meta: { title: SECTION_TITLES[section] },
     children: SECTION_PAGES.filter((page) => page.section === section).map(
       ({ name, path, component, audience, noTime, hasClusterFilter }) => ({
         name,

@@ -2,7 +2,6 @@ import { DOMWrapper, flushPromises, mount } from '@vue/test-utils'
 import { createPinia } from 'pinia'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { h, ref, type App, type Component } from 'vue'
-import { createI18n } from 'vue-i18n'
 import { createMemoryHistory, createRouter } from 'vue-router'
 import { fail, ok } from '#core/base'
 import { provideConsole } from '../composables'
@@ -39,7 +38,6 @@ async function open(dialog: Component, props: object, responses: Record<string, 
   ]
   const plugins = [
     createPinia(),
-    createI18n({ legacy: false, missingWarn: false, fallbackWarn: false }),
     createRouter({ history: createMemoryHistory(), routes: [{ path: '/', component: {} }] }),
     { install: (app: App) => provideConsole(app, client as never) },
   ]
@@ -51,7 +49,10 @@ async function open(dialog: Component, props: object, responses: Record<string, 
 
 describe.each([true, false])('with a change by somebody else: %s', (isChanged) => {
   const expectSaved = (calls: string[], name: string) =>
-    expect([calls.includes(name), body.text().includes('failures.stale.text')]).toEqual([!isChanged, isChanged])
+    expect([calls.includes(name), body.text().includes('The item has changed since it was read.')]).toEqual([
+      !isChanged,
+      isChanged,
+    ])
 
   it('host access is saved only if it is as it was shown', async () => {
     const calls = await open(
@@ -59,7 +60,7 @@ describe.each([true, false])('with a change by somebody else: %s', (isChanged) =
       { clusterId: 'c1', member: { id: 'n1', name: 'n1' }, service: { host: 'db1', logFiles: ['/log'] } },
       { 'operations.settings': { services: { n1: { logFiles: ['/log'], host: isChanged ? 'db2' : 'db1' } } } },
     )
-    await press('operations.services.approve')
+    await press('Approve and save')
     expectSaved(calls, 'operations.setService')
   })
 
@@ -67,13 +68,13 @@ describe.each([true, false])('with a change by somebody else: %s', (isChanged) =
     const calls = await open(PrometheusDialog, { cluster })
     await body.get('input').setValue('http://mine:9090')
     if (isChanged) usePrometheusSources().sources = [{ clusterId: 'c1', url: 'http://theirs:9090' } as never]
-    await press('prometheus.save')
+    await press('Save')
     expectSaved(calls, 'prometheus.set')
   })
 })
 
 it('returns the focus from the canary to its button', async () => {
   await open(CanaryDialog, { cluster, engine: {} }, { 'canary.start': {} })
-  await press('canary.on')
+  await press('Enable')
   await expect.poll(() => document.activeElement?.outerHTML, { timeout: 5_000 }).toMatch(/^<button[^>]*>open</)
 })

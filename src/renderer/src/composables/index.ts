@@ -21,7 +21,6 @@ export { useClusterMoment, useDerivation, useMoments, useHistorySubscription } f
 export { useOperations } from './operations/operations'
 export { useRanking } from './ranking/ranking'
 export { registerRuleMessages, useMessageFormatter } from './message/useMessageFormatter'
-export { useTranslation } from './message/useTranslation'
 export { useSites } from './sites/sites'
 export { useAccess } from './system/access'
 export { useSystem } from './system/system'

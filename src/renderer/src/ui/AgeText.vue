@@ -4,24 +4,18 @@
  */
 import { computed } from 'vue'
 import { useNow } from './clock'
-import { interpolate, spanText, useUiMessages } from './messages'
+import { locale, tr } from './i18n'
+import { spanText } from './span'
 import { dateFormat } from './intl'
 
 const props = defineProps<{ atMs: number; nowMs?: number | null; plain?: boolean }>()
-const uiMessages = useUiMessages()
 const clockMs = useNow()
 const ageMs = computed(() => Math.max(0, (props.nowMs ?? clockMs.value) - props.atMs))
-const span = computed(() => spanText(Math.floor(ageMs.value / 1000) * 1000, uiMessages.value.units))
+const span = computed(() => spanText(Math.floor(ageMs.value / 1000) * 1000))
 const text = computed(() =>
-  ageMs.value < 1000
-    ? uiMessages.value.now
-    : props.plain
-      ? span.value
-      : interpolate(uiMessages.value.ago, { age: span.value }),
+  ageMs.value < 1000 ? tr.context('ui')`now` : props.plain ? span.value : tr`${span.value} ago`,
 )
-const exact = computed(() =>
-  dateFormat(uiMessages.value.locale, { dateStyle: 'medium', timeStyle: 'medium' }).format(props.atMs),
-)
+const exact = computed(() => dateFormat(locale.value, { dateStyle: 'medium', timeStyle: 'medium' }).format(props.atMs))
 </script>
 
 <template>

@@ -14,8 +14,8 @@ import {
 import { confirmsName } from '#core/base'
 import Button from './Button.vue'
 import Field from './Field.vue'
+import { tr } from './i18n'
 import TextInput from './TextInput.vue'
-import { interpolate, useUiMessages } from './messages'
 
 const open = defineModel<boolean>('open', { required: true })
 const props = defineProps<{
@@ -28,7 +28,6 @@ const props = defineProps<{
   error?: string | null
 }>()
 const emit = defineEmits<{ confirm: []; cancel: [] }>()
-const uiMessages = useUiMessages()
 const typed = ref('')
 watch(open, () => (typed.value = ''))
 const allowed = computed(
@@ -52,17 +51,13 @@ const cancelled = (): void => {
         <AlertDialogDescription class="q-dialog-text">{{ description }}</AlertDialogDescription>
         <div class="q-dialog-body">
           <slot />
-          <Field
-            v-if="typeName !== undefined"
-            :label="interpolate(uiMessages.typeToConfirm, { name: typeName })"
-            :error="error"
-          >
+          <Field v-if="typeName !== undefined" :label="tr`Type “${typeName}” to confirm`" :error="error">
             <TextInput v-model="typed" mono @enter="confirmed" />
           </Field>
           <p v-else-if="error" class="error" role="alert">{{ error }}</p>
         </div>
         <div class="q-dialog-foot">
-          <Button @press="cancelled">{{ uiMessages.cancel }}</Button>
+          <Button @press="cancelled">{{ tr`Cancel` }}</Button>
           <Button variant="danger" :disabled="!allowed" :busy="busy" @press="confirmed">{{ confirm }}</Button>
         </div>
       </AlertDialogContent>

@@ -5,12 +5,11 @@
 import { computed, onScopeDispose, ref } from 'vue'
 import { Check, Copy, X } from 'lucide-vue-next'
 import Button from './Button.vue'
+import { tr } from './i18n'
 import IconButton from './IconButton.vue'
-import { useUiMessages } from './messages'
 
 const props = defineProps<{ text: string | (() => string); label?: string; bare?: boolean }>()
 const FEEDBACK_MS = 3_000
-const uiMessages = useUiMessages()
 const outcome = ref<'copied' | 'notCopied' | null>(null)
 const icon = computed(() => (outcome.value === null ? Copy : { copied: Check, notCopied: X }[outcome.value]))
 let timer: ReturnType<typeof setTimeout> | undefined
@@ -29,15 +28,14 @@ onScopeDispose(() => clearTimeout(timer))
 
 <template>
   <span class="copy" :class="outcome">
-    <IconButton v-if="bare" size="s" :label="label ?? uiMessages.copy" @press="copy"
+    <IconButton v-if="bare" size="s" :label="label ?? tr`Copy`" @press="copy"
       ><component :is="icon" :size="13" aria-hidden="true"
     /></IconButton>
     <Button v-else size="s" @press="copy"
-      ><template #icon><component :is="icon" :size="13" aria-hidden="true" /></template
-      >{{ label ?? uiMessages.copy }}</Button
+      ><template #icon><component :is="icon" :size="13" aria-hidden="true" /></template>{{ label ?? tr`Copy` }}</Button
     >
     <small :class="{ 'visually-hidden': outcome !== 'notCopied' }" aria-live="polite">{{
-      outcome && uiMessages[outcome]
+      outcome && (outcome === 'copied' ? tr`Copied` : tr`Not copied`)
     }}</small>
   </span>
 </template>

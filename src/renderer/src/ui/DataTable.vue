@@ -6,7 +6,7 @@
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { ArrowDown, ArrowUp } from 'lucide-vue-next'
 import { sortByKeyOrder, sortRows, type Column, type RowTone, type SortOrder } from './data-table'
-import { useUiMessages } from './messages'
+import { locale } from './i18n'
 
 const props = defineProps<{
   rows: readonly Row[]
@@ -19,10 +19,9 @@ const props = defineProps<{
   tone?: (row: Row) => RowTone | null
 }>()
 const emit = defineEmits<{ open: [row: Row] }>()
-const uiMessages = useUiMessages()
 const order = ref<SortOrder | null>(null)
 const frozenOrder = shallowRef<readonly string[] | null>(null)
-const sorted = computed(() => sortRows(props.rows, props.columns, order.value, uiMessages.value.locale))
+const sorted = computed(() => sortRows(props.rows, props.columns, order.value, locale.value))
 const shown = computed(() =>
   frozenOrder.value ? sortByKeyOrder(props.rows, frozenOrder.value, props.rowKey) : sorted.value,
 )

@@ -2,8 +2,8 @@
 /** A modal dialog. The `foot` slot contains its buttons, the safe one first. */
 import { DialogContent, DialogDescription, DialogOverlay, DialogPortal, DialogRoot, DialogTitle } from 'reka-ui'
 import { X } from 'lucide-vue-next'
+import { tr } from './i18n'
 import IconButton from './IconButton.vue'
-import { useUiMessages } from './messages'
 
 const open = defineModel<boolean>('open', { required: true })
 /** `stays`: clicking outside does not close the dialog. */
@@ -14,7 +14,6 @@ const props = defineProps<{
   danger?: boolean
   stays?: boolean
 }>()
-const uiMessages = useUiMessages()
 /** Focuses `data-first`, else the first field, else the submit button, else the dialog; never the close button. */
 function focusFirst(event: Event): void {
   event.preventDefault()
@@ -52,7 +51,7 @@ const pressedOutside = (event: Event): void => {
       >
         <div class="q-dialog-head">
           <DialogTitle as="h2">{{ title }}</DialogTitle>
-          <IconButton :label="uiMessages.close" size="s" @press="open = false"><X :size="15" /></IconButton>
+          <IconButton :label="tr`Close`" size="s" @press="open = false"><X :size="15" /></IconButton>
         </div>
         <DialogDescription v-if="description" class="q-dialog-text">{{ description }}</DialogDescription>
         <div class="q-dialog-body"><slot /></div>

@@ -5,11 +5,10 @@
  */
 import { computed } from 'vue'
 import { epochColour } from './epoch'
-import { interpolate, useUiMessages } from './messages'
+import { tr } from './i18n'
 
 const props = defineProps<{ value: bigint | number; word?: string; shown?: string; bare?: boolean }>()
-const uiMessages = useUiMessages()
-const text = computed(() => interpolate(props.word ?? uiMessages.value.epoch, { term: String(props.value) }))
+const text = computed(() => props.word ?? tr`Term ${props.value}`)
 </script>
 
 <template>

@@ -2,7 +2,7 @@
 /** A form field: label, slotted control, hint and error. The control gets its id from the field's context. */
 import { computed, provide, useId } from 'vue'
 import { FIELD } from './field-context'
-import { useUiMessages } from './messages'
+import { tr } from './i18n'
 
 const props = defineProps<{
   label: string
@@ -11,7 +11,6 @@ const props = defineProps<{
   required?: boolean
   inline?: boolean
 }>()
-const uiMessages = useUiMessages()
 const id = useId()
 const describedBy = computed(
   () => [props.hint && `${id}-hint`, props.error && `${id}-error`].filter(Boolean).join(' ') || undefined,
@@ -28,7 +27,7 @@ provide(FIELD, {
   <div class="field" :class="{ inline, noted: hint || error }">
     <div class="head">
       <label :for="id">{{ label }}</label>
-      <span v-if="required" class="required">{{ uiMessages.required }}</span>
+      <span v-if="required" class="required">{{ tr`required` }}</span>
     </div>
     <div class="control"><slot /></div>
     <p v-if="hint" :id="`${id}-hint`" class="hint">{{ hint }}</p>

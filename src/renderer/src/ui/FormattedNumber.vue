@@ -1,9 +1,10 @@
 <script setup lang="ts">
 /** A formatted number with its unit. An unknown value is never 0: it is a dash, with the reason in a tooltip. */
 import { computed } from 'vue'
+import { findLabel, locale, tr } from './i18n'
 import Tooltip from './Tooltip.vue'
-import { useUiMessages, type UnknownReasonKey } from './messages'
 import { numberFormat } from './intl'
+import { UNKNOWN_REASONS } from './labels'
 
 const props = withDefaults(
   defineProps<{
@@ -14,18 +15,16 @@ const props = withDefaults(
   }>(),
   { size: 'text' },
 )
-const uiMessages = useUiMessages()
 const reason = computed(() => {
-  if (props.value === null) return uiMessages.value.unknown
-  if (typeof props.value === 'object')
-    return uiMessages.value.unknownBecause[props.value.unknown as UnknownReasonKey] ?? uiMessages.value.unknown
+  if (props.value === null) return tr`Unknown`
+  if (typeof props.value === 'object') return findLabel(UNKNOWN_REASONS, props.value.unknown) ?? tr`Unknown`
   return null
 })
 const text = computed(() => {
   const { value } = props
   if (typeof value === 'string') return value
   if (typeof value !== 'number' && typeof value !== 'bigint') return ''
-  return numberFormat(uiMessages.value.locale, { maximumFractionDigits: 0 }).format(value)
+  return numberFormat(locale.value, { maximumFractionDigits: 0 }).format(value)
 })
 </script>
 

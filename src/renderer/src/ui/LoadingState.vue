@@ -1,14 +1,13 @@
 <script setup lang="ts">
 /** Skeleton placeholder, shown only if loading takes noticeably long. */
-import { useUiMessages } from './messages'
+import { tr } from './i18n'
 
 withDefaults(defineProps<{ text?: string; rows?: number }>(), { rows: 4 })
-const uiMessages = useUiMessages()
 const WIDTHS = [92, 74, 84, 61, 78, 68]
 </script>
 
 <template>
-  <div class="loading" role="status" :aria-label="text ?? uiMessages.loading">
+  <div class="loading" role="status" :aria-label="text ?? tr`Loading`">
     <div v-for="row in rows" :key="row" class="bar" :style="{ width: `${WIDTHS[(row - 1) % WIDTHS.length]}%` }" />
     <p v-if="text" class="faint">{{ text }}</p>
   </div>

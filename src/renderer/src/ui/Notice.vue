@@ -2,15 +2,14 @@
 /** A message that is shown for as long as it applies. `band` makes it a full-width banner. */
 import { computed } from 'vue'
 import { CircleAlert, Info, OctagonAlert, X } from 'lucide-vue-next'
+import { tr } from './i18n'
 import IconButton from './IconButton.vue'
-import { useUiMessages } from './messages'
 
 const props = withDefaults(
   defineProps<{ severity?: 'info' | 'warning' | 'critical'; title?: string; dismissible?: boolean; band?: boolean }>(),
   { severity: 'info' },
 )
 defineEmits<{ dismiss: [] }>()
-const uiMessages = useUiMessages()
 const icon = computed(() => ({ info: Info, warning: CircleAlert, critical: OctagonAlert })[props.severity])
 </script>
 
@@ -22,9 +21,7 @@ const icon = computed(() => ({ info: Info, warning: CircleAlert, critical: Octag
       <p v-if="$slots['detail']" class="detail"><slot name="detail" /></p>
     </div>
     <div v-if="$slots['actions']" class="actions"><slot name="actions" /></div>
-    <IconButton v-if="dismissible" :label="uiMessages.dismiss" size="s" @press="$emit('dismiss')"
-      ><X :size="14"
-    /></IconButton>
+    <IconButton v-if="dismissible" :label="tr`Dismiss`" size="s" @press="$emit('dismiss')"><X :size="14" /></IconButton>
   </div>
 </template>
 

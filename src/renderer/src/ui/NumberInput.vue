@@ -5,7 +5,8 @@ import { NumberFieldDecrement, NumberFieldIncrement, NumberFieldInput, NumberFie
 import { Minus, Plus } from 'lucide-vue-next'
 import { parseDuration, UNIT_MS, type DurationUnit } from '#core/base'
 import { useField } from './field-context'
-import { interpolate, spanText, useUiMessages } from './messages'
+import { locale, tr } from './i18n'
+import { spanText } from './span'
 
 const model = defineModel<number>({ required: true })
 const props = defineProps<{
@@ -21,7 +22,6 @@ const props = defineProps<{
 }>()
 const UNGROUPED = { useGrouping: false }
 const field = useField()
-const uiMessages = useUiMessages()
 const shown = computed({
   get: () => model.value,
   set: (value: number | undefined) => {
@@ -53,9 +53,10 @@ function commitDuration(event: Event): void {
     return
   }
   event.preventDefault()
-  const { notDuration, outOfRange, units } = uiMessages.value
-  const span = (count: number): string => spanText(count * UNIT_MS[timeUnit], units)
-  error.value = ms.ok ? interpolate(outOfRange, { min: span(min), max: span(max) }) : notDuration
+  const span = (count: number): string => spanText(count * UNIT_MS[timeUnit])
+  error.value = ms.ok
+    ? tr`Enter a value from ${span(min)} to ${span(max)}.`
+    : tr`Enter a duration, such as 90 s or 5 min.`
 }
 </script>
 
@@ -68,7 +69,7 @@ function commitDuration(event: Event): void {
     :max="max"
     :step="step ?? 1"
     :disabled="disabled"
-    :locale="uiMessages.locale"
+    :locale="locale"
     :step-snapping="false"
     :format-options="ungrouped ? UNGROUPED : undefined"
     @beforeinput.capture="timeUnit && $event.stopPropagation()"
@@ -83,10 +84,10 @@ function commitDuration(event: Event): void {
       :aria-invalid="error !== null || field?.invalid.value || undefined"
     />
     <span v-if="unit" class="unit">{{ unit }}</span>
-    <NumberFieldDecrement class="step" :aria-label="uiMessages.less"
+    <NumberFieldDecrement class="step" :aria-label="tr`Decrease`"
       ><Minus :size="12" aria-hidden="true"
     /></NumberFieldDecrement>
-    <NumberFieldIncrement class="step" :aria-label="uiMessages.more"
+    <NumberFieldIncrement class="step" :aria-label="tr`Increase`"
       ><Plus :size="12" aria-hidden="true"
     /></NumberFieldIncrement>
     <span v-if="error" class="error" role="alert">{{ error }}</span>

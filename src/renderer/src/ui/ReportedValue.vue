@@ -3,8 +3,10 @@
 import { computed } from 'vue'
 import Tooltip from './Tooltip.vue'
 import { useNow } from './clock'
-import { interpolate, spanText, useUiMessages, type UnknownReasonKey } from './messages'
+import { findLabel, locale, tr } from './i18n'
+import { spanText } from './span'
 import { dateFormat } from './intl'
+import { UNKNOWN_REASONS } from './labels'
 
 const props = defineProps<{
   claim:
@@ -15,23 +17,17 @@ const props = defineProps<{
   byName?: string
   nowMs?: number | null
 }>()
-const uiMessages = useUiMessages()
 const clockMs = useNow()
 const known = computed(() => 'value' in props.claim)
 const shown = computed(() => props.text ?? ('value' in props.claim ? String(props.claim.value ?? '–') : '–'))
 const reason = computed(() =>
-  'value' in props.claim
-    ? null
-    : (uiMessages.value.unknownBecause[props.claim.unknown as UnknownReasonKey] ?? uiMessages.value.unknown),
+  'value' in props.claim ? null : (findLabel(UNKNOWN_REASONS, props.claim.unknown) ?? tr`Unknown`),
 )
 const attribution = computed(() => {
-  const age = spanText(
-    Math.floor(Math.max(0, (props.nowMs ?? clockMs.value) - props.claim.atMs) / 100) * 100,
-    uiMessages.value.units,
-  )
-  const time = dateFormat(uiMessages.value.locale, { timeStyle: 'medium' }).format(props.claim.atMs)
-  const by = interpolate(uiMessages.value.saidBy, { name: props.byName ?? props.claim.by })
-  return `${by} ${interpolate(uiMessages.value.saidAt, { time, age: interpolate(uiMessages.value.ago, { age }) })}`
+  const age = spanText(Math.floor(Math.max(0, (props.nowMs ?? clockMs.value) - props.claim.atMs) / 100) * 100)
+  const time = dateFormat(locale.value, { timeStyle: 'medium' }).format(props.claim.atMs)
+  const by = tr.context('ui')`Reported by ${props.byName ?? props.claim.by}`
+  return `${by} ${tr`at ${time}, ${tr`${age} ago`}`}`
 })
 </script>
 

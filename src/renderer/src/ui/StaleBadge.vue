@@ -3,17 +3,14 @@
 import { computed } from 'vue'
 import { History } from 'lucide-vue-next'
 import { useNow } from './clock'
-import { interpolate, spanText, useUiMessages } from './messages'
+import { tr } from './i18n'
+import { spanText } from './span'
 
 const props = defineProps<{ atMs: number; nowMs?: number | null }>()
-const uiMessages = useUiMessages()
 const clockMs = useNow()
 const text = computed(() => {
-  const age = spanText(
-    Math.floor(Math.max(0, (props.nowMs ?? clockMs.value) - props.atMs) / 1000) * 1000,
-    uiMessages.value.units,
-  )
-  return interpolate(uiMessages.value.staleFor, { age: interpolate(uiMessages.value.ago, { age }) })
+  const age = spanText(Math.floor(Math.max(0, (props.nowMs ?? clockMs.value) - props.atMs) / 1000) * 1000)
+  return tr`Stale: last seen ${tr`${age} ago`}`
 })
 </script>
 

@@ -5,11 +5,11 @@
  * label is shown beside it; with `bare` it is only announced.
  */
 import { computed } from 'vue'
-import { useUiMessages, type StateName } from './messages'
+import { labelIn } from './i18n'
+import { STATE_LABELS, type StateName } from './labels'
 
 const props = withDefaults(defineProps<{ state: StateName; bare?: boolean; sizePx?: number }>(), { sizePx: 14 })
-const uiMessages = useUiMessages()
-const stateLabel = computed(() => uiMessages.value.states[props.state])
+const stateLabel = computed(() => labelIn(STATE_LABELS, props.state))
 const TONES: Readonly<Record<StateName, string>> = {
   quorate: 'ok',
   'at-risk': 'risk',

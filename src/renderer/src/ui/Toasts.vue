@@ -2,17 +2,16 @@
 /** Short notifications about completed actions. They expire automatically, except while hovered or focused. */
 import { ToastClose, ToastDescription, ToastProvider, ToastRoot, ToastTitle, ToastViewport } from 'reka-ui'
 import { X } from 'lucide-vue-next'
+import { tr } from './i18n'
 import type { ToastMessage } from './toast-message'
-import { useUiMessages } from './messages'
 
 defineProps<{ messages: readonly ToastMessage[] }>()
 defineEmits<{ gone: [id: number] }>()
-const uiMessages = useUiMessages()
 const SHOWN_MS = { info: 5_000, warning: 9_000, critical: 15_000 } as const
 </script>
 
 <template>
-  <ToastProvider :label="uiMessages.notifications" swipe-direction="right">
+  <ToastProvider :label="tr`Notifications`" swipe-direction="right">
     <ToastRoot
       v-for="message in messages"
       :key="message.id"
@@ -27,9 +26,9 @@ const SHOWN_MS = { info: 5_000, warning: 9_000, critical: 15_000 } as const
         <ToastDescription v-if="message.text" class="text">{{ message.text }}</ToastDescription>
         <p v-if="message.detail" class="detail" lang="en">{{ message.detail }}</p>
       </div>
-      <ToastClose class="close" :aria-label="uiMessages.dismiss"><X :size="14" aria-hidden="true" /></ToastClose>
+      <ToastClose class="close" :aria-label="tr`Dismiss`"><X :size="14" aria-hidden="true" /></ToastClose>
     </ToastRoot>
-    <ToastViewport class="viewport" :label="`${uiMessages.notifications} ({hotkey})`" />
+    <ToastViewport class="viewport" :label="`${tr`Notifications`} ({hotkey})`" />
   </ToastProvider>
 </template>
 

@@ -1,7 +1,8 @@
-/** Importing this loads the Chinese of the texts that the window makes with the tag `t`. */
+/** Importing this loads the Chinese of the window's labels, and of the texts that it makes. */
 import '#contract/chinese'
 import { addCatalogues } from '#core/base'
 import logReader from '#log-reader/zh-CN.json' with { type: 'json' }
+import features from '../../features/zh-CN.json' with { type: 'json' }
 import renderer from '../../zh-CN.json' with { type: 'json' }
 
-addCatalogues(logReader, renderer)
+addCatalogues(logReader, features, renderer)

@@ -1,10 +1,10 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
-import { defineComponent, h, type Plugin } from 'vue'
+import { defineComponent, h } from 'vue'
 import { localize } from '#core/base'
 import { useFailureFormatter } from '../../composables'
 import { FailureNotice } from '../../ui'
-import { createAppI18n, setLanguage } from './index'
+import { setLanguage } from './index'
 
 const failure = {
   code: 'port-in-use',
@@ -13,13 +13,12 @@ const failure = {
 }
 
 async function shown(language: 'en' | 'zh-CN', given = failure): Promise<ReturnType<typeof mount>> {
-  const i18n = createAppI18n()
-  await setLanguage(i18n, language)
+  await setLanguage(language)
   const told = defineComponent(() => {
     const tell = useFailureFormatter()
     return () => h(FailureNotice, { words: tell(given) })
   })
-  return mount(told, { global: { plugins: [i18n as unknown as Plugin] } })
+  return mount(told)
 }
 
 it('has the words of the service in English', async () => {

@@ -3,8 +3,7 @@ import type { AgentFailureCode } from '#contract/agent'
 import { consoleContract } from '#contract/console'
 import type { CallDefinition, CommonErrorCode, Contract } from '#contract/define'
 import { desktopContract } from '#contract/desktop'
-import english from '../../composables/failure/messages.en'
-import chinese from '../../composables/failure/messages.zh-CN'
+import { FAILURE_HINTS, FAILURE_TEXTS } from '../../composables/failure/labels'
 
 /** Types leave nothing behind to iterate: a code that is added to them does not compile here until it is named. */
 const COMMON: Readonly<Record<CommonErrorCode, true>> = {
@@ -43,12 +42,8 @@ describe('the catalogue of failures', () => {
       expect.arrayContaining(['name-taken', 'unreachable', 'write-failed', 'internal', 'log-corrupt']),
     ))
 
-  it.each([
-    ['en', english],
-    ['zh-CN', chinese],
-  ] as const)('tells every closed code in %s, with what to do', (_language, catalogue) => {
-    const told: Readonly<Record<string, { readonly text: string; readonly hint: string }>> = catalogue.failures
-    expect(codes.filter((code) => !told[code]?.text || !told[code].hint)).toEqual([])
-    expect(Object.keys(told).filter((code) => code !== 'other' && !codes.includes(code))).toEqual([])
+  it('has a text and a hint for every closed code, and for no other', () => {
+    expect(Object.keys(FAILURE_TEXTS).sort()).toEqual(codes)
+    expect(Object.keys(FAILURE_HINTS).sort()).toEqual(codes)
   })
 })

@@ -1,4 +1,4 @@
-export type Language = 'en' | 'zh-CN'
+import type { Language } from '#core/base'
 
 /** Returns the first supported language among those that the system prefers. */
 export function systemLanguage(preferred: readonly string[] = navigator.languages): Language {

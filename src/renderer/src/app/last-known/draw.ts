@@ -1,7 +1,8 @@
 /** Draws the last known clusters without Vue, which is not loaded yet. They are in the past tense and in grey. */
-import type { Language } from '../i18n/language'
-import english from './messages.en'
-import chinese from './messages.zh-CN'
+import { t } from '#core/base/i18n/template'
+import type { Language } from '#core/base'
+import './chinese'
+import { PAST_CONDITIONS } from './labels'
 import type { LastKnown } from './storage'
 import './last-known.css'
 
@@ -23,13 +24,12 @@ function element(tag: keyof HTMLElementTagNameMap, ...children: (Node | string)[
 }
 
 export function drawLastKnown({ atMs, clusters, omitted }: LastKnown, language: Language, nowMs: number): HTMLElement {
-  const words = (language === 'en' ? english : chinese).lastKnown
-  const age = words.age.replace('{age}', formatAge(nowMs - atMs, language))
+  const age = t`Seen ${formatAge(nowMs - atMs, language)}. The current state is not known yet.`[language]
   const rows = clusters.map(({ name, condition }) =>
-    element('li', element('span', words.was[condition]), element('bdi', name)),
+    element('li', element('span', PAST_CONDITIONS[condition][language]), element('bdi', name)),
   )
-  if (omitted > 0) rows.push(element('li', words.omitted.replace('{n}', String(omitted))))
-  const title = element('h1', words.title)
+  if (omitted > 0) rows.push(element('li', t`and ${omitted} more`[language]))
+  const title = element('h1', t`Last known state`[language])
   // `--report-start` reads when this was painted.
   title.setAttribute('elementtiming', 'last-known')
   const header = element('header', title, element('p', age))

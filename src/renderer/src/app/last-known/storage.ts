@@ -1,6 +1,6 @@
 /** The clusters as the desktop's window last showed them. Its local storage lies in the data directory. */
 import type { Condition } from '#core/observe'
-import messages from './messages.en'
+import { PAST_CONDITIONS } from './labels'
 
 export interface KnownCluster {
   readonly name: string
@@ -28,7 +28,7 @@ function isCluster(value: unknown): value is KnownCluster {
     typeof name === 'string' &&
     name.length <= NAME_LENGTH_MAX &&
     typeof condition === 'string' &&
-    Object.hasOwn(messages.lastKnown.was, condition)
+    Object.hasOwn(PAST_CONDITIONS, condition)
   )
 }
 

@@ -1,16 +1,16 @@
 <script setup lang="ts">
 /** Prompts the user to verify the key of an unknown host. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { ChevronRight, CircleCheck, CircleX } from 'lucide-vue-next'
 import type { HostPrompt } from '#contract/hosts'
 import { Button, CopyButton, Dialog, Field, TextInput } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
 import { compareFingerprint, fingerprintGroups, hostKeyFileOf } from './fingerprint'
 import { useClickGuard } from './click-guard'
+import { NEW_KEY_COMPARED_LABELS } from './labels'
 
 const props = defineProps<{ question: Extract<HostPrompt, { kind: 'new-key' }>; more: number }>()
 const emit = defineEmits<{ answer: [text: string | null] }>()
-const { t } = useI18n()
 const PASTED_CHARACTERS_MAX = 400
 const isArmed = useClickGuard()
 const pasted = ref('')
@@ -23,20 +23,25 @@ const mayTrust = computed(() => isArmed.value && (comparison.value === 'none' ||
     :open="true"
     stays
     :width-px="620"
-    :title="t('hosts.newKey.title', { host: question.host })"
-    :description="t('hosts.newKey.text', { host: question.host })"
+    :title="tr`Is this really ${question.host}?`"
+    :description="
+      tr`This computer has not connected to ${question.host} before. Verify its fingerprint against one obtained another way: from the host’s own screen, your provider’s console, or its administrator.`
+    "
     @update:open="emit('answer', null)"
   >
     <div class="parts">
       <div class="key">
-        <p class="type">{{ t('hosts.newKey.type', { type: question.type }) }}</p>
+        <p class="type">{{ tr`${question.type}, SHA256 fingerprint` }}</p>
         <CopyButton :text="question.fingerprint" />
         <!-- The gaps are CSS spacing, so that the copied fingerprint contains no spaces. -->
         <p class="fingerprint" :aria-label="question.fingerprint">
           <span v-for="(group, at) in fingerprintGroups(question.fingerprint)" :key="at">{{ group }}</span>
         </p>
       </div>
-      <Field :label="t('hosts.newKey.given')" :hint="comparison === 'none' ? t('hosts.newKey.givenHint') : undefined">
+      <Field
+        :label="tr`Expected fingerprint`"
+        :hint="comparison === 'none' ? tr`If you have the expected fingerprint, paste it to compare.` : undefined"
+      >
         <TextInput v-model="pasted" mono :maxlength="PASTED_CHARACTERS_MAX" />
       </Field>
       <p v-if="comparison !== 'none'" class="comparison" :class="comparison" role="status">
@@ -45,30 +50,32 @@ const mayTrust = computed(() => isArmed.value && (comparison.value === 'none' ||
           v-if="comparison !== 'part'"
           :size="14"
           aria-hidden="true"
-        />{{ t(`hosts.newKey.compared.${comparison}`) }}
+        />{{ labelIn(NEW_KEY_COMPARED_LABELS, comparison) }}
       </p>
       <dl>
-        <dt>{{ t('hosts.newKey.host') }}</dt>
-        <dd>{{ t('hosts.newKey.at', { address: question.address, port: question.port, user: question.user }) }}</dd>
+        <dt>{{ tr`Host` }}</dt>
+        <dd>{{ tr`${question.address}, port ${question.port}, as user ${question.user}` }}</dd>
         <template v-if="question.via.length">
-          <dt>{{ t('hosts.newKey.way') }}</dt>
+          <dt>{{ tr`Route` }}</dt>
           <dd class="way">
             <template v-for="jump of question.via" :key="jump"
               >{{ jump }}<ChevronRight :size="12" aria-hidden="true" /></template
             ><b>{{ question.host }}</b>
           </dd>
         </template>
-        <dt>{{ t('hosts.newKey.read') }}</dt>
+        <dt>{{ tr`To check on the host` }}</dt>
         <dd class="mono">ssh-keygen -lf {{ hostKeyFileOf(question.type) }}</dd>
-        <dt>{{ t('hosts.newKey.file') }}</dt>
+        <dt>{{ tr`Saved to` }}</dt>
         <dd class="mono">{{ question.file }}</dd>
       </dl>
     </div>
     <template #foot>
-      <span v-if="more > 0" class="more">{{ t('hosts.more', { n: more }, more) }}</span>
-      <Button data-first class="refuse" @press="emit('answer', null)">{{ t('hosts.newKey.refuse') }}</Button>
+      <span v-if="more > 0" class="more">{{
+        more === 1 ? tr`1 more prompt is waiting` : tr`${more} more prompts are waiting`
+      }}</span>
+      <Button data-first class="refuse" @press="emit('answer', null)">{{ tr`Do not connect` }}</Button>
       <Button variant="primary" :disabled="!mayTrust" @press="emit('answer', question.fingerprint)">{{
-        t('hosts.newKey.trust')
+        tr`Trust this key and connect`
       }}</Button>
     </template>
   </Dialog>

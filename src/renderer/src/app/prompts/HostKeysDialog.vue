@@ -1,13 +1,12 @@
 <script setup lang="ts">
 /** Prompts for the keys of several unknown hosts together. */
-import { useI18n } from 'vue-i18n'
 import type { HostPrompt } from '#contract/hosts'
 import { Button, Dialog } from '../../ui'
+import { tr } from '../../ui/i18n'
 import { useClickGuard } from './click-guard'
 
 defineProps<{ questions: readonly Extract<HostPrompt, { kind: 'new-key' }>[] }>()
 const emit = defineEmits<{ answer: [isTrusted: boolean]; separate: [] }>()
-const { t } = useI18n()
 const isArmed = useClickGuard()
 </script>
 
@@ -16,8 +15,8 @@ const isArmed = useClickGuard()
     :open="true"
     stays
     :width-px="620"
-    :title="t('setup.keys.title', { n: questions.length })"
-    :description="t('setup.keys.text')"
+    :title="tr`Trust the keys of ${questions.length} new hosts?`"
+    :description="tr`Compare each fingerprint with the one that the host’s administrator gives you.`"
     @update:open="emit('answer', false)"
   >
     <dl class="q-facts">
@@ -25,14 +24,16 @@ const isArmed = useClickGuard()
         <dt>{{ host }}</dt>
         <dd>
           <b class="mono">{{ fingerprint }}</b>
-          <p class="faint">{{ type }} · {{ t('hosts.newKey.at', { address, port, user }) }}</p>
+          <p class="faint">{{ type }} · {{ tr`${address}, port ${port}, as user ${user}` }}</p>
         </dd>
       </template>
     </dl>
     <template #foot>
-      <Button data-first @press="emit('answer', false)">{{ t('hosts.newKey.refuse') }}</Button>
-      <Button @press="emit('separate')">{{ t('setup.keys.each') }}</Button>
-      <Button variant="primary" :disabled="!isArmed" @press="emit('answer', true)">{{ t('setup.keys.trust') }}</Button>
+      <Button data-first @press="emit('answer', false)">{{ tr`Do not connect` }}</Button>
+      <Button @press="emit('separate')">{{ tr`Check one by one` }}</Button>
+      <Button variant="primary" :disabled="!isArmed" @press="emit('answer', true)">{{
+        tr`Trust these keys and connect`
+      }}</Button>
     </template>
   </Dialog>
 </template>

@@ -1,15 +1,14 @@
 <script setup lang="ts">
 /** Shows the prompts of SSH connections one dialog at a time, on top of the current page. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useHosts } from '../../composables'
 import { Button, Dialog } from '../../ui'
+import { tr } from '../../ui/i18n'
 import SshCommandsDialog from './SshCommandsDialog.vue'
 import HostKeyDialog from './HostKeyDialog.vue'
 import HostKeysDialog from './HostKeysDialog.vue'
 import SecretDialog from './SecretDialog.vue'
 
-const { t } = useI18n()
 const hosts = useHosts()
 const question = computed(() => hosts.questions[0] ?? null)
 const more = computed(() => hosts.questions.length - 1)
@@ -51,12 +50,12 @@ function answerAll(isTrusted: boolean): void {
     :open="true"
     stays
     :width-px="440"
-    :title="t('hosts.touch.title')"
-    :description="t('hosts.touch.text', { host: question.host })"
+    :title="tr`Touch your security key`"
+    :description="tr`${question.host} is waiting for your security key.`"
     @update:open="answer(null)"
   >
     <p class="key">{{ question.text }}</p>
-    <template #foot><Button @press="answer(null)">{{ t('hosts.touch.hide') }}</Button></template>
+    <template #foot><Button @press="answer(null)">{{ tr`Hide` }}</Button></template>
   </Dialog>
   <SecretDialog v-else-if="question" :key="question.id" :question="question" :more="more" @answer="answer" />
 </template>

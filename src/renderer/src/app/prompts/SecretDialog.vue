@@ -1,15 +1,15 @@
 <script setup lang="ts">
 /** Prompts for a password, a passphrase or the response to a server's challenge. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { HostPrompt } from '#contract/hosts'
 import PassphraseButton from '../../components/secrets/PassphraseButton.vue'
 import { useSystem } from '../../composables'
 import { Button, Checkbox, Dialog, Field, Notice, TextInput } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { HOST_SECRET_HINTS, HOST_SECRET_LABELS, HOST_SECRET_WRONG_LABELS, hostSecretTitles } from './labels'
 
 const props = defineProps<{ question: Extract<HostPrompt, { isRepeated: boolean }>; more: number }>()
 const emit = defineEmits<{ answer: [text: string | null, keep?: boolean] }>()
-const { t } = useI18n()
 const SECRET_CHARACTERS_MAX = 4_096
 const secret = ref('')
 const shouldSave = ref(false)
@@ -25,19 +25,21 @@ const submit = (): void => emit('answer', secret.value, shouldSave.value)
     :open="true"
     stays
     :width-px="440"
-    :title="t(`hosts.secret.${kind}.title`, { host })"
+    :title="labelIn(hostSecretTitles(host), kind)"
     @update:open="emit('answer', null)"
   >
     <div class="q-stack">
       <p class="about" :class="kind">{{ text }}</p>
       <Notice v-if="question.isLocked">
-        {{ t('passwords.locked') }}
+        {{
+          tr`Saved passwords are locked. Clusters and receivers that need a password will not work until you unlock the passwords.`
+        }}
         <template #actions><PassphraseButton /></template>
       </Notice>
       <Field
-        :label="t(`hosts.secret.${kind}.label`)"
-        :hint="t(shouldSave ? 'hosts.secret.kept' : `hosts.secret.${kind}.hint`)"
-        :error="isRepeated ? t(`hosts.secret.${kind}.wrong`) : null"
+        :label="labelIn(HOST_SECRET_LABELS, kind)"
+        :hint="shouldSave ? tr`Stored until the host rejects it.` : labelIn(HOST_SECRET_HINTS, kind)"
+        :error="isRepeated ? labelIn(HOST_SECRET_WRONG_LABELS, kind) : null"
       >
         <TextInput
           v-model="secret"
@@ -47,12 +49,14 @@ const submit = (): void => emit('answer', secret.value, shouldSave.value)
           @enter="submit"
         />
       </Field>
-      <Checkbox v-if="canSave" v-model="shouldSave" :label="t('hosts.secret.keep')" />
+      <Checkbox v-if="canSave" v-model="shouldSave" :label="tr`Save it encrypted`" />
     </div>
     <template #foot>
-      <span v-if="more > 0" class="more">{{ t('hosts.more', { n: more }, more) }}</span>
-      <Button @press="emit('answer', null)">{{ t('hosts.secret.refuse') }}</Button>
-      <Button variant="primary" @press="submit">{{ t('hosts.secret.go') }}</Button>
+      <span v-if="more > 0" class="more">{{
+        more === 1 ? tr`1 more prompt is waiting` : tr`${more} more prompts are waiting`
+      }}</span>
+      <Button @press="emit('answer', null)">{{ tr`Do not log in` }}</Button>
+      <Button variant="primary" @press="submit">{{ tr`Log in` }}</Button>
     </template>
   </Dialog>
 </template>

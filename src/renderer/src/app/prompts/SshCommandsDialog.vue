@@ -1,14 +1,13 @@
 <script setup lang="ts">
 /** Prompts for permission to run the local commands of an SSH configuration or a kubeconfig. */
-import { useI18n } from 'vue-i18n'
 import type { HostPrompt } from '#contract/hosts'
 import { isKubernetesAddress } from '#core/base'
 import { Button, Dialog } from '../../ui'
+import { tr } from '../../ui/i18n'
 import { useClickGuard } from './click-guard'
 
 defineProps<{ question: Extract<HostPrompt, { kind: 'commands' }>; more: number }>()
 const emit = defineEmits<{ answer: [text: string | null] }>()
-const { t } = useI18n()
 const isArmed = useClickGuard()
 </script>
 
@@ -17,24 +16,26 @@ const isArmed = useClickGuard()
     :open="true"
     stays
     :width-px="620"
-    :title="t('hosts.commands.title')"
+    :title="tr`Run commands on this computer?`"
     :description="
-      t(isKubernetesAddress(question.host) ? 'hosts.commands.kubeconfig' : 'hosts.commands.text', {
-        host: question.host,
-      })
+      isKubernetesAddress(question.host)
+        ? tr`To log in to ${question.host}, your kubeconfig runs this program with your privileges. kubectl runs it without asking; Quorate asks once.`
+        : tr`To connect to ${question.host}, your SSH configuration runs local commands with your privileges. ssh runs them without asking; Quorate asks once for each.`
     "
     @update:open="emit('answer', null)"
   >
     <ul>
       <li v-for="command of question.commands" :key="JSON.stringify(command)">
         <code>{{ command.text }}</code>
-        <p>{{ t('hosts.commands.where', { option: command.option, file: command.file, line: command.line }) }}</p>
+        <p>{{ tr`${command.option} in ${command.file}, line ${command.line}` }}</p>
       </li>
     </ul>
     <template #foot>
-      <span v-if="more > 0" class="more">{{ t('hosts.more', { n: more }, more) }}</span>
-      <Button data-first class="refuse" @press="emit('answer', null)">{{ t('hosts.commands.refuse') }}</Button>
-      <Button variant="primary" :disabled="!isArmed" @press="emit('answer', '')">{{ t('hosts.commands.run') }}</Button>
+      <span v-if="more > 0" class="more">{{
+        more === 1 ? tr`1 more prompt is waiting` : tr`${more} more prompts are waiting`
+      }}</span>
+      <Button data-first class="refuse" @press="emit('answer', null)">{{ tr`Do not run` }}</Button>
+      <Button variant="primary" :disabled="!isArmed" @press="emit('answer', '')">{{ tr`Always run` }}</Button>
     </template>
   </Dialog>
 </template>

@@ -1,12 +1,11 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { createPinia } from 'pinia'
 import { expect, it, onTestFinished } from 'vitest'
-import { h, type App, type Plugin } from 'vue'
+import { h, type App } from 'vue'
 import { createConsoleClient } from '#wire/client'
 import { createFakeConsole } from '../../bridge/fake/serve'
 import { provideConsole, useSystem } from '../../composables'
 import { UiRoot } from '../../ui'
-import { createAppI18n } from '../i18n'
 import SecretDialog from './SecretDialog.vue'
 
 it.each([
@@ -23,13 +22,7 @@ it.each([
   const wrapper = mount(UiRoot, {
     slots: { default: dialog },
     attachTo: document.body,
-    global: {
-      plugins: [
-        { install: (app: App) => provideConsole(app, client) },
-        createPinia(),
-        createAppI18n() as unknown as Plugin,
-      ],
-    },
+    global: { plugins: [{ install: (app: App) => provideConsole(app, client) }, createPinia()] },
   })
   onTestFinished(() => {
     wrapper.unmount()

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Layout of a cluster's pages: name, summary, tabs and the selected page. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { BellOff, Film, Lock } from 'lucide-vue-next'
 import { isRunning } from '#contract/plans'
@@ -14,7 +13,6 @@ import {
   useHistorySubscription,
   useOperations,
   useTime,
-  useTranslation,
 } from '../../composables'
 import MaintenanceMark from '../../components/maintenance/MaintenanceMark.vue'
 import { useTerms } from '../../composables/state/useTerms'
@@ -27,6 +25,7 @@ import OperateMenu from '../../components/operations/OperateMenu.vue'
 import SiteBadge from '../../components/sites/SiteBadge.vue'
 import SiteLink from '../../components/sites/SiteLink.vue'
 import { Badge, Button, EmptyState, Spinner, StaleBadge } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
 import { CLUSTER_PAGES } from '../pages'
 import ClusterState from './ClusterState.vue'
 import ErrorBoundary from './ErrorBoundary.vue'
@@ -35,7 +34,6 @@ import { useClusterTabs } from './useClusterTabs'
 
 const props = defineProps<{ clusterId: string }>()
 const STALE_AFTER_MS = 10_000
-const { t } = useI18n()
 const router = useRouter()
 const clusters = useClusters()
 const time = useTime()
@@ -64,7 +62,6 @@ const stale = computed(
 )
 const derivation = useDerivation(() => props.clusterId)
 const operations = useOperations()
-const translate = useTranslation()
 const run = computed(() => operations.of(props.clusterId)[0])
 const route = router.currentRoute
 const tabs = useClusterTabs(() => props.clusterId)
@@ -78,25 +75,25 @@ const group = computed({
 </script>
 
 <template>
-  <EmptyState v-if="!cluster" :title="t('shell.header.notFound')" :text="t('shell.header.notFoundHint')">
-    <Button variant="primary" @press="router.push('/')">{{ t('shell.header.toOverview') }}</Button>
+  <EmptyState v-if="!cluster" :title="tr`Cluster not found.`" :text="tr`The cluster may have been removed.`">
+    <Button variant="primary" @press="router.push('/')">{{ tr`Go to the overview` }}</Button>
   </EmptyState>
   <div v-else :key="connections" class="frame">
     <header class="head">
       <div class="title">
         <h1>{{ cluster.name }}</h1>
-        <Badge v-if="cluster.recording" tone="accent"
-          ><Film :size="11" aria-hidden="true" />{{ t('recordings.badge') }}</Badge
-        >
+        <Badge v-if="cluster.recording" tone="accent"><Film :size="11" aria-hidden="true" />{{ tr`Recording` }}</Badge>
         <SiteBadge v-if="site" :site="site" />
         <span class="faint">{{ engine }}</span>
         <span v-if="derivation?.shards" class="faint">{{
-          t('shards.shape', { nodes: derivation.topology.nodes.length }, derivation.shards.groups.length)
+          derivation.shards.groups.length === 1
+            ? tr`1 group on ${derivation.topology.nodes.length} nodes`
+            : tr`${derivation.shards.groups.length} groups on ${derivation.topology.nodes.length} nodes`
         }}</span>
-        <Badge v-if="cluster.isSandbox" tone="accent">{{ t('sandbox.badge') }}</Badge>
-        <Badge v-if="cluster.critical"><Lock :size="11" aria-hidden="true" />{{ t('state.protected') }}</Badge>
+        <Badge v-if="cluster.isSandbox" tone="accent">{{ tr`Sandbox` }}</Badge>
+        <Badge v-if="cluster.critical"><Lock :size="11" aria-hidden="true" />{{ tr`Protected` }}</Badge>
         <MaintenanceMark :cluster-id="clusterId" />
-        <Badge v-if="isSilenced"><BellOff :size="11" aria-hidden="true" />{{ t('state.silenced') }}</Badge>
+        <Badge v-if="isSilenced"><BellOff :size="11" aria-hidden="true" />{{ tr`Silenced` }}</Badge>
         <DeclaredBadge v-if="cluster.isDeclared" />
         <StaleBadge v-if="stale" :at-ms="lastSeenAtMs" :now-ms="time.viewMs" />
         <div class="menus">
@@ -104,9 +101,7 @@ const group = computed({
           <SiteLink v-if="site" :site="site" :cluster-id="clusterId" />
           <Button v-if="run && isRunning(run)" size="s" variant="quiet" @press="operations.show(run)">
             <template #icon><Spinner /></template>
-            {{
-              t('operate.inProgress', { title: translate(run.plan.title), done: stepsDone(run), all: run.steps.length })
-            }}
+            {{ tr`${translate(run.plan.title)}: ${stepsDone(run)} of ${run.steps.length} steps` }}
           </Button>
           <RouterLink
             v-for="{ id, name } of recordedBeside"
@@ -119,15 +114,24 @@ const group = computed({
         </div>
       </div>
       <ClusterState :key="clusterId" :cluster="cluster" />
-      <PageLinks variant="tabs" :label="t('shell.tabs.label')" :links="tabs" />
+      <PageLinks variant="tabs" :label="tr`Cluster pages`" :links="tabs" />
     </header>
     <div v-if="tab && tab.views.length > 1 && tab.views.some(({ isCurrent }) => isCurrent)" class="q-row subviews">
-      <PageLinks variant="views" :label="t('navigation.views', { tab: tab.text })" :links="tab.views" />
+      <PageLinks variant="views" :label="tr`Views of ${tab.text}`" :links="tab.views" />
       <MemberFilter v-if="page?.hasMemberFilter" :cluster-id="clusterId" />
     </div>
     <div class="content">
-      <EmptyState v-if="isCutOff && !moment" :title="t('sites.noDetails')" :text="t('sites.goesOn')" />
-      <EmptyState v-else-if="cluster.recording && !page?.isRecorded" :title="t('recordings.noPage')" />
+      <EmptyState
+        v-if="isCutOff && !moment"
+        :title="tr`Details require a connection to the site`"
+        :text="
+          tr`If the site’s server is running, it is still polling and alerting. Its incidents will appear here once it is connected.`
+        "
+      />
+      <EmptyState
+        v-else-if="cluster.recording && !page?.isRecorded"
+        :title="tr`This page is not available in a recording`"
+      />
       <GroupScope
         v-else
         v-slot="{ groupId }"

@@ -4,7 +4,6 @@
  * summary.
  */
 import { computed, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ClusterInfo } from '#contract/clusters'
 import { offeredAddressOf } from '#core/observation'
 import { soleLeaderOf } from '#core/observe'
@@ -24,9 +23,9 @@ import { useClusterRoutes } from '../../composables/state/useClusterRoutes'
 import { useClusterState } from '../../composables/state/useClusterState'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import { Button, CopyButton, Spinner, Tooltip } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ cluster: ClusterInfo }>()
-const { t } = useI18n()
 const [access, client, clusters, toasts, ranking] = [
   useAccess(),
   useConsole(),
@@ -67,7 +66,7 @@ const suggested = computed(() => clusters.byId(found.value?.suggested ?? ''))
 async function accept(on: string): Promise<void> {
   const saved = await client.call('dependencies.set', { clusterId: props.cluster.id, on })
   if (saved.ok) found.value = null
-  else toasts.fail(t('depends.failed'), saved.error)
+  else toasts.fail(tr`Could not save the dependency`, saved.error)
 }
 
 const routes = useClusterRoutes(() => props.cluster.id)
@@ -103,29 +102,24 @@ const [connect, host] = [computed(() => address.value.text), computed(() => addr
       <div v-for="{ id, label, value, note, trouble } of fields" :key="id" :data-field="id">
         <dt>{{ label }}</dt>
         <dd>
-          {{ value }}{{ value && trouble ? t('state.comma') : '' }}<b v-if="trouble">{{ trouble }}</b> <small
+          {{ value }}{{ value && trouble ? tr.context('state')`, ` : '' }}<b v-if="trouble">{{ trouble }}</b> <small
             v-if="note"
             >{{ note }}</small
           >
-          <CopyButton
-            v-if="value === connect"
-            bare
-            :text="value"
-            :label="t('member.copy', { what: t('clientAddress.title') })"
-          />
+          <CopyButton v-if="value === connect" bare :text="value" :label="tr`Copy: ${tr`Client endpoint`}`" />
         </dd>
       </div>
       <div v-if="connect && !fields.some(({ value }) => value === connect)" data-field="connect">
-        <dt>{{ t('state.connect') }}{{ host && ` · ${host}` }}</dt>
+        <dt>{{ tr`Connect` }}{{ host && ` · ${host}` }}</dt>
         <dd>
           <span class="mono">{{ connect }}</span
-          ><CopyButton bare :text="connect" :label="t('member.copy', { what: t('clientAddress.title') })" />
+          ><CopyButton bare :text="connect" :label="tr`Copy: ${tr`Client endpoint`}`" />
         </dd>
       </div>
     </dl>
     <p v-if="!dependency && suggested && access.can('admin', cluster.id)" class="remarks suggestion">
-      {{ t('depends.suggested', { name: suggested.name }) }}
-      <Button size="s" @press="accept(suggested.id)">{{ t('depends.accept') }}</Button>
+      {{ tr`This cluster’s leader lock is stored in ${suggested.name}.` }}
+      <Button size="s" @press="accept(suggested.id)">{{ tr`Include in fault tolerance` }}</Button>
     </p>
   </div>
 </template>

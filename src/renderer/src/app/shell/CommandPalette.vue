@@ -2,16 +2,15 @@
 /** Searches commands, pages, the fleet and the guide. */
 import { computed, nextTick, ref, useId, useTemplateRef, watch } from 'vue'
 import { DialogContent, DialogOverlay, DialogPortal, DialogRoot, DialogTitle } from 'reka-ui'
-import { useI18n } from 'vue-i18n'
 import { Search } from 'lucide-vue-next'
 import { findCommands, usePalette, type Command } from '../../composables'
 import { useGuideCommands } from '../../features/guide/commands'
 import { KeyHint } from '../../ui'
+import { tr } from '../../ui/i18n'
 import { useFleetCommands } from './useFleetCommands'
 
 const open = defineModel<boolean>('open', { required: true })
 const SHOWN_MAX = 60
-const { t } = useI18n()
 const palette = usePalette()
 useFleetCommands(open)
 useGuideCommands(open)
@@ -55,7 +54,7 @@ function onKey(event: KeyboardEvent): void {
     <DialogPortal>
       <DialogOverlay class="q-scrim" />
       <DialogContent class="q-dialog palette-dialog" aria-describedby="">
-        <DialogTitle class="visually-hidden">{{ t('shell.palette.title') }}</DialogTitle>
+        <DialogTitle class="visually-hidden">{{ tr`Commands` }}</DialogTitle>
         <div class="palette-search">
           <Search :size="16" aria-hidden="true" />
           <input
@@ -66,14 +65,14 @@ function onKey(event: KeyboardEvent): void {
             aria-autocomplete="list"
             :aria-controls="`${id}-list`"
             :aria-activedescendant="found[active] ? `${id}-${active}` : undefined"
-            :aria-label="t('shell.palette.placeholder')"
-            :placeholder="t('shell.palette.placeholder')"
+            :aria-label="tr`Search clusters, members, addresses, settings and the guide`"
+            :placeholder="tr`Search clusters, members, addresses, settings and the guide`"
             autocomplete="off"
             spellcheck="false"
             @keydown="onKey"
           />
         </div>
-        <ul :id="`${id}-list`" ref="list" class="palette-list" role="listbox" :aria-label="t('shell.palette.title')">
+        <ul :id="`${id}-list`" ref="list" class="palette-list" role="listbox" :aria-label="tr`Commands`">
           <li
             v-for="(command, at) in found"
             :id="`${id}-${at}`"
@@ -90,8 +89,10 @@ function onKey(event: KeyboardEvent): void {
             <KeyHint v-if="command.keys" :keys="command.keys" />
           </li>
         </ul>
-        <p v-if="found.length === 0" class="palette-none">{{ t('shell.palette.nothing', { query }) }}</p>
-        <p class="visually-hidden" role="status">{{ t('shell.palette.results', { n: found.length }, found.length) }}</p>
+        <p v-if="found.length === 0" class="palette-none">{{ tr`Nothing matches “${query}”.` }}</p>
+        <p class="visually-hidden" role="status">
+          {{ found.length === 1 ? tr`1 result` : tr`${found.length} results` }}
+        </p>
       </DialogContent>
     </DialogPortal>
   </DialogRoot>

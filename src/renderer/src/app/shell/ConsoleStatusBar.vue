@@ -1,27 +1,19 @@
 <script setup lang="ts">
 /** Status of the console, at the right end of the time bar. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { CONDITION_NAMES, CONDITIONS } from '#core/observe'
-import {
-  useAccess,
-  useClusters,
-  useConnection,
-  useRanking,
-  useSystem,
-  useTime,
-  useTranslation,
-} from '../../composables'
+import { useAccess, useClusters, useConnection, useRanking, useSystem, useTime } from '../../composables'
+import { ACCESS_ROLE_LABELS, STATUS_ROLE_LABELS } from '../../composables/labels/settings'
 import { TONES } from '../../composables/ranking/model'
+import { labelIn, tr, translate } from '../../ui/i18n'
+import { SHELL_CONNECTION_LABELS } from './labels'
 
 const access = useAccess()
-const { t } = useI18n()
 const clusters = useClusters()
 const ranking = useRanking()
 const system = useSystem()
 const connection = useConnection()
 const time = useTime()
-const translate = useTranslation()
 const conditions = computed(() =>
   ranking.ranked.flatMap(({ cluster, condition }) => (ranking.isLoading(cluster.id) ? [] : condition)),
 )
@@ -33,8 +25,8 @@ const isLoading = computed(
 )
 /** Beside a recording's clock, a bare count would pass for the recording's. */
 const summary = computed(() => {
-  const status = t('state.count', { n: count.value, what: translate(CONDITION_NAMES[worst.value]) })
-  return time.recording ? t('recordings.live', { status }) : status
+  const status = tr`${count.value} ${translate(CONDITION_NAMES[worst.value])}`
+  return time.recording ? tr`Live: ${status}` : status
 })
 const role = computed(() => (connection.state === 'connected' ? system.status?.ha?.role : undefined))
 </script>
@@ -42,21 +34,21 @@ const role = computed(() => (connection.state === 'connected' ? system.status?.h
 <template>
   <div class="cells">
     <RouterLink v-if="isLoading || count > 0" class="cell need" :class="TONES[worst]" to="/">{{
-      isLoading ? t('page.loading') : summary
+      isLoading ? tr`Loading…` : summary
     }}</RouterLink>
-    <span v-if="system.status?.databaseBytes === null" class="cell risk">{{ t('shell.status.noHistory') }}</span>
+    <span v-if="system.status?.databaseBytes === null" class="cell risk">{{ tr`No history` }}</span>
     <RouterLink
       v-if="access.identity?.isSignedIn"
       class="cell user"
       to="/settings"
-      :title="t('access.signedIn', { name: access.identity.name })"
-      ><span>{{ access.identity.name }}</span> · {{ t(`access.roles.${access.identity.role}`) }}</RouterLink
+      :title="tr`Signed in as ${access.identity.name}`"
+      ><span>{{ access.identity.name }}</span> · {{ labelIn(ACCESS_ROLE_LABELS, access.identity.role) }}</RouterLink
     >
     <RouterLink v-if="role" class="cell need" :class="{ risk: role === 'isolated' }" to="/settings/about">{{
-      t('shell.status.server', { role: t(`shell.status.roles.${role}`) })
+      tr`Server: ${labelIn(STATUS_ROLE_LABELS, role)}`
     }}</RouterLink>
     <span v-if="connection.state !== 'connected'" class="cell firing" role="status">{{
-      t(`shell.connection.${connection.state}`)
+      labelIn(SHELL_CONNECTION_LABELS, connection.state)
     }}</span>
   </div>
 </template>

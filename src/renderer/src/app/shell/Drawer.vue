@@ -1,25 +1,22 @@
 <script setup lang="ts">
 /** Drawer at the right edge with details of the page's selection. Pages teleport their content into it. */
-import { useI18n } from 'vue-i18n'
 import { X } from 'lucide-vue-next'
 import { useDrawer, useKeys } from '../../composables'
 import { IconButton } from '../../ui'
+import { tr } from '../../ui/i18n'
 
-const { t } = useI18n()
 const drawer = useDrawer()
 useKeys(
-  () => t('shell.keys.window'),
-  () => (drawer.isOpen ? [{ keys: 'Escape', text: t('shell.keys.drawer'), run: () => drawer.close() }] : []),
+  () => tr`Window`,
+  () => (drawer.isOpen ? [{ keys: 'Escape', text: tr`Close details`, run: () => drawer.close() }] : []),
 )
 </script>
 
 <template>
-  <aside v-show="drawer.isOpen" class="drawer" :aria-label="drawer.title || t('shell.drawer.label')">
+  <aside v-show="drawer.isOpen" class="drawer" :aria-label="drawer.title || tr`Details`">
     <header class="head">
       <h2>{{ drawer.title }}</h2>
-      <IconButton size="s" :label="t('shell.drawer.close')" keys="Esc" @press="drawer.close()"
-        ><X :size="15"
-      /></IconButton>
+      <IconButton size="s" :label="tr`Close details`" keys="Esc" @press="drawer.close()"><X :size="15" /></IconButton>
     </header>
     <div id="shell-drawer" class="body" tabindex="-1" />
   </aside>

@@ -1,14 +1,13 @@
 <script setup lang="ts">
 /** Catches a page's error so that the window stays usable; shows the error and recovery actions. */
 import { onErrorCaptured, ref, shallowRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { Bug } from 'lucide-vue-next'
 import { withoutTime } from '../../composables/time/address'
 import { Button, CopyButton } from '../../ui'
+import { tr } from '../../ui/i18n'
 import { isRenderError, errorText } from '../errors'
 
-const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
 const failure = shallowRef<unknown>(null)
@@ -41,15 +40,15 @@ const reload = (): void => location.reload()
 <template>
   <div v-if="failure" class="failure" role="alert">
     <Bug :size="22" :stroke-width="1.5" aria-hidden="true" />
-    <h1>{{ t('shell.error.title') }}</h1>
-    <p class="text">{{ t('shell.error.text') }}</p>
+    <h1>{{ tr`This page ran into an error` }}</h1>
+    <p class="text">{{ tr`The rest of Quorate is still running. Clusters and history are not affected.` }}</p>
     <div class="actions">
-      <Button variant="primary" @press="retry">{{ t('shell.error.retry') }}</Button>
-      <Button @press="router.push('/')">{{ t('shell.error.overview') }}</Button>
-      <Button @press="reload">{{ t('shell.error.reload') }}</Button>
+      <Button variant="primary" @press="retry">{{ tr`Reload the page` }}</Button>
+      <Button @press="router.push('/')">{{ tr`Go to the overview` }}</Button>
+      <Button @press="reload">{{ tr`Reload the window` }}</Button>
     </div>
     <details>
-      <summary>{{ t('shell.error.details') }}</summary>
+      <summary>{{ tr`Error details` }}</summary>
       <pre tabindex="0">{{ errorText(failure) }}</pre>
       <CopyButton :text="errorText(failure)" />
     </details>

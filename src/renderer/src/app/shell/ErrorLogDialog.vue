@@ -1,13 +1,12 @@
 <script setup lang="ts">
 /** Shows the log that the message of an unexpected error refers to. */
-import { useI18n } from 'vue-i18n'
 import { present } from '#core/base'
 import { desktopApi } from '../../bridge'
 import { useFailureFormatter, useRequest } from '../../composables'
 import { CopyButton, Dialog, FailureNotice, LoadingState } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const emit = defineEmits<{ close: [] }>()
-const { t } = useI18n()
 const describe = useFailureFormatter()
 const {
   value: text,
@@ -20,16 +19,16 @@ void run()
 <template>
   <Dialog
     open
-    :title="t('errorLog.title')"
-    :description="t('errorLog.text')"
+    :title="tr`Error log`"
+    :description="tr`The latest entries of desktop.log in the data directory, newest first.`"
     :width-px="860"
     @update:open="emit('close')"
   >
     <FailureNotice v-if="failure" :words="describe(failure)" />
     <pre v-else-if="text" class="mono" lang="en">{{ text }}</pre>
-    <p v-else-if="text === ''">{{ t('errorLog.empty') }}</p>
+    <p v-else-if="text === ''">{{ tr`No errors have been logged.` }}</p>
     <LoadingState v-else />
-    <template v-if="text" #foot><CopyButton :text="text" :label="t('ui.copy')" /></template>
+    <template v-if="text" #foot><CopyButton :text="text" :label="tr`Copy`" /></template>
   </Dialog>
 </template>
 

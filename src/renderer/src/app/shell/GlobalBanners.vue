@@ -5,7 +5,6 @@
  * They lie below the page, which so never moves.
  */
 import { computed, defineAsyncComponent, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import { Film, History } from 'lucide-vue-next'
 import { fullNameOf } from '#contract/sites'
@@ -33,12 +32,13 @@ import UnfinishedRun from '../../components/operations/UnfinishedRun.vue'
 import PassphraseButton from '../../components/secrets/PassphraseButton.vue'
 import SiteNotice from '../../components/sites/SiteNotice.vue'
 import { Button, Notice } from '../../ui'
+import { findLabel, labelIn, tr } from '../../ui/i18n'
 import { errorText, uncaughtError } from '../errors'
+import { TOUR_NAME_LABELS } from '../../composables/tour/labels'
+import { SHELL_CONNECTION_FAILURE_HINTS, SHELL_CONNECTION_FAILURE_TITLES } from './labels'
 import { useSteadyNotices } from './useSteadyNotices'
 
 const access = useAccess()
-const i18n = useI18n({ useScope: 'global' })
-const { t } = i18n
 const connection = useConnection()
 const system = useSystem()
 const time = useTime()
@@ -52,16 +52,17 @@ const isDisconnected = computed(
 /** Translated if the window itself detected the failure; otherwise the message that came with the failure. */
 const disconnectMessage = computed(() => {
   const failure = connection.failure
-  const path = `shell.connection.failures.${failure?.code ?? ''}`
-  if (i18n.te(`${path}.title`, 'en')) return { title: t(`${path}.title`), hint: t(`${path}.hint`) }
+  const code = failure?.code ?? ''
+  const title = findLabel(SHELL_CONNECTION_FAILURE_TITLES, code)
+  if (title) return { title, hint: findLabel(SHELL_CONNECTION_FAILURE_HINTS, code) }
   const formatted = failure && formatFailure(failure)
   return {
-    title: formatted?.text ?? t('shell.connection.lost'),
-    hint: formatted?.hint || t('shell.connection.lostText'),
+    title: formatted?.text ?? tr`The console service is not responding.`,
+    hint: formatted?.hint || tr`The data shown may be stale. Quorate keeps trying to reconnect.`,
   }
 })
-const viewing = computed(() =>
-  t('shell.past.viewing', { time: format.value.when(time.atMs), age: format.value.span(time.nowMs - time.atMs) }),
+const viewing = computed(
+  () => tr`Viewing ${format.value.when(time.atMs)}, ${format.value.span(time.nowMs - time.atMs)} ago`,
 )
 const player = usePlayer()
 const clusters = useClusters()
@@ -103,7 +104,7 @@ const linkOf = ({ sentence }: SystemNotice): string | undefined =>
   /^https:\/\/\S+$/.exec(String(sentence.parameters['link']))?.[0]
 async function dismiss(id: string): Promise<void> {
   const result = await system.dismiss(id)
-  if (!result.ok) toasts.fail(t('shell.failed.dismiss'), result.error)
+  if (!result.ok) toasts.fail(tr`Could not dismiss the notice`, result.error)
 }
 </script>
 
@@ -112,47 +113,40 @@ async function dismiss(id: string): Promise<void> {
     <div class="list" :class="{ all: showsAll }">
       <Notice v-if="isDisconnected" band severity="critical" :title="disconnectMessage.title">
         {{ disconnectMessage.hint }}
-        <template #actions
-          ><Button size="s" @press="connection.retry()">{{ t('shell.connection.retry') }}</Button></template
-        >
+        <template #actions><Button size="s" @press="connection.retry()">{{ tr`Retry now` }}</Button></template>
       </Notice>
-      <Notice
-        v-else-if="connection.state === 'reconnecting'"
-        band
-        severity="warning"
-        :title="t('shell.connection.reconnecting')"
-        >{{ t('shell.connection.lostText') }}</Notice
-      >
+      <Notice v-else-if="connection.state === 'reconnecting'" band severity="warning" :title="tr`Reconnecting`">{{
+        tr`The data shown may be stale. Quorate keeps trying to reconnect.`
+      }}</Notice>
       <LockedPasswords v-if="isLocked && access.isLoaded" />
-      <div v-if="player.opening" class="past" role="status">{{ t('recordings.opening') }}</div>
-      <section v-else-if="player.current" class="past" :aria-label="t('recordings.badge')">
+      <div v-if="player.opening" class="past" role="status">{{ tr`Opening the recording…` }}</div>
+      <section v-else-if="player.current" class="past" :aria-label="tr`Recording`">
         <Film :size="14" aria-hidden="true" />
         <span class="tabular">{{
-          t('recordings.viewing', {
-            name: player.current.shipped ? t(`tour.names.${player.current.shipped}`) : player.current.name,
-            time: format.when(time.atMs),
-          })
+          tr`${player.current.shipped ? labelIn(TOUR_NAME_LABELS, player.current.shipped) : player.current.name} · recorded at ${format.when(time.atMs)} · not live`
         }}</span>
-        <span v-if="player.current.isAnonymized" class="speed">{{ t('recordings.anonymized') }}</span>
+        <span v-if="player.current.isAnonymized" class="speed">{{ tr`Anonymized` }}</span>
         <span v-if="player.current.resolutionMs > 0" class="speed">{{
-          t('recordings.downsampled', { span: format.span(player.current.resolutionMs) })
+          tr`Metrics every ${format.span(player.current.resolutionMs)}`
         }}</span>
-        <span v-if="player.current.spans.length > 1" class="speed">{{ t('recordings.hasGaps') }}</span>
+        <span v-if="player.current.spans.length > 1" class="speed">{{ tr`Uneventful parts are left out` }}</span>
         <button
           v-if="player.current.shipped || access.canAll('operate')"
           type="button"
           class="to-live"
           @click="player.close(player.current)"
         >
-          {{ t('recordings.close') }}
+          {{ tr`Close recording` }}
         </button>
       </section>
       <div v-else-if="!time.isLive" class="past" role="status">
         <History :size="14" aria-hidden="true" />
         <span>{{ viewing }}</span>
-        <span v-if="time.isDownsampled">{{ t('shell.past.downsampled') }}</span>
-        <span v-if="time.playing" class="speed">{{ t('shell.past.playing', { speed: time.speed }) }}</span>
-        <button type="button" class="to-live" @click="time.goLive()">{{ t('shell.past.toLive') }}</button>
+        <span v-if="time.isDownsampled">{{
+          tr`Downsampled: the state is exact, but metrics may be a minute old`
+        }}</span>
+        <span v-if="time.playing" class="speed">{{ tr`Playing at ${time.speed}x` }}</span>
+        <button type="button" class="to-live" @click="time.goLive()">{{ tr`Back to live` }}</button>
       </div>
       <SiteNotice v-if="site && site.state !== 'connected'" :site="site" />
       <UnfinishedRun v-for="{ name, run } of unfinished" :key="run.plan.id" :run="run" :cluster-name="name" />
@@ -163,7 +157,7 @@ async function dismiss(id: string): Promise<void> {
             v-if="uncaughtError"
             band
             severity="warning"
-            :title="t('shell.error.title')"
+            :title="tr`This page ran into an error`"
             dismissible
             @dismiss="uncaughtError = null"
             >{{ uncaughtErrorText }}</Notice
@@ -174,9 +168,7 @@ async function dismiss(id: string): Promise<void> {
           :key="notice.id"
           band
           :severity="notice.severity"
-          :title="
-            notice.clearedAtMs ? t('shell.banners.cleared', { when: format.clock(notice.clearedAtMs) }) : undefined
-          "
+          :title="notice.clearedAtMs ? tr`Cleared at ${format.clock(notice.clearedAtMs)}` : undefined"
           :dismissible="notice.clearedAtMs !== undefined || (notice.dismissible && access.canAll('operate'))"
           @dismiss="notice.clearedAtMs ? forget(notice.id) : dismiss(notice.id)"
         >
@@ -190,7 +182,7 @@ async function dismiss(id: string): Promise<void> {
       </template>
     </div>
     <button type="button" class="more" :aria-expanded="showsAll" @click="showsAll = !showsAll">
-      {{ t(showsAll ? 'shell.banners.fewer' : 'shell.banners.more') }}
+      {{ showsAll ? tr`Fewer notices` : tr`More notices` }}
     </button>
     <ErrorLogDialog v-if="isErrorLogOpen" @close="isErrorLogOpen = false" />
   </div>

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** Narrows the views of Health to one member. */
 import { computed, watchEffect } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useMoments, useQueryValue } from '../../composables'
 import { Select } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ clusterId: string }>()
-const [{ t }, moments, member] = [useI18n(), useMoments(), useQueryValue('member')]
+const [moments, member] = [useMoments(), useQueryValue('member')]
 const members = computed(() => moments.membersOf(props.clusterId))
 // People type a member's name, which is often not its id.
 watchEffect(() => {
@@ -16,7 +16,7 @@ watchEffect(() => {
 })
 const options = computed(() => {
   const known = [
-    { value: '', text: t('activity.allMembers') },
+    { value: '', text: tr`All members` },
     ...members.value.map(({ nodeId, name }) => ({ value: nodeId, text: name })),
   ]
   // A link may name a member that has left, whose history remains.
@@ -26,5 +26,5 @@ const options = computed(() => {
 </script>
 
 <template>
-  <Select v-model="member" size="s" :label="t('activity.member')" :options="options" />
+  <Select v-model="member" size="s" :label="tr.context('activity')`Member`" :options="options" />
 </template>

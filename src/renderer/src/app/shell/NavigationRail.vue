@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The sidebar: the pages of the fleet, the clusters, then help and settings. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import {
   Bell,
@@ -17,8 +16,10 @@ import {
   SquareFunction,
   Waypoints,
 } from 'lucide-vue-next'
+import { t } from '#core/base'
 import { useAccess, useIncidents, useSites } from '../../composables'
 import { DropdownMenu } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
 import SignOutEntry from '../sign-in/SignOutEntry.vue'
 import RailClusters from './RailClusters.vue'
 import RailEntry from './RailEntry.vue'
@@ -28,13 +29,12 @@ import { useRail } from './useRail'
 
 defineEmits<{ palette: [] }>()
 /** By route. Adopting is left to search, and so is connecting to the first server. */
-const WAYS_TO_ADD = {
-  attach: 'shell.rail.attach',
-  'log-files': 'firstSteps.explain.title',
-  create: 'shell.rail.startLocal',
-  sites: 'sites.connect',
-}
-const { t } = useI18n()
+const WAYS_TO_ADD = [
+  { id: 'attach', text: t`Attach a cluster`, about: t`Monitor a cluster that is already running.` },
+  { id: 'log-files', text: t`Explain an outage`, about: t`Find the incidents in a cluster’s log files.` },
+  { id: 'create', text: t`Create a cluster`, about: t`Run Quorate’s agents on this machine or on your SSH hosts.` },
+  { id: 'sites', text: t`Connect to a server`, about: t`Show the clusters of a Quorate server.` },
+]
 const access = useAccess()
 const route = useRoute()
 const router = useRouter()
@@ -44,21 +44,21 @@ const sites = useSites()
 const badge = computed(() => incidents.badgeOf())
 const inUse = usePagesInUse()
 const waysToAdd = computed(() =>
-  Object.entries(WAYS_TO_ADD)
-    .filter(([id]) => id !== 'sites' || (access.managesSites && sites.list.length > 0))
-    .map(([id, key]) => ({ id, text: t(key), about: t(`navigation.adding.${id}`) })),
+  WAYS_TO_ADD.filter(({ id }) => id !== 'sites' || (access.managesSites && sites.list.length > 0)).map(
+    ({ id, text, about }) => ({ id, text: translate(text), about: translate(about) }),
+  ),
 )
 const linkTo = (...roots: [string, ...string[]]) => ({
   to: `/${roots[0]}`,
   isCurrent: roots.includes(route.path.split('/')[1] ?? ''),
 })
-const toggleText = computed(() => t(rail.isExpanded ? 'navigation.collapse' : 'navigation.expand'))
+const toggleText = computed(() => (rail.isExpanded ? tr`Collapse sidebar` : tr`Expand sidebar`))
 </script>
 
 <template>
-  <nav class="rail" :class="{ expanded: rail.isExpanded }" :aria-label="t('shell.rail.label')">
+  <nav class="rail" :class="{ expanded: rail.isExpanded }" :aria-label="tr`Clusters`">
     <div class="heading">
-      <b v-if="rail.isExpanded" class="product">{{ t('shell.product') }}</b>
+      <b v-if="rail.isExpanded" class="product">{{ tr`Quorate` }}</b>
       <button
         class="rail-entry"
         type="button"
@@ -73,35 +73,35 @@ const toggleText = computed(() => t(rail.isExpanded ? 'navigation.collapse' : 'n
     <RailEntry
       class="search"
       :icon="Search"
-      :text="t('navigation.search')"
+      :text="tr`Search`"
       aria-keyshortcuts="Control+Shift+P"
       @click="$emit('palette')"
     />
-    <RailEntry v-bind="linkTo('')" :icon="LayoutList" :text="t('shell.rail.overview')" />
+    <RailEntry v-bind="linkTo('')" :icon="LayoutList" :text="tr`Overview`" />
     <RailEntry
       v-bind="linkTo('incidents')"
       :icon="Bell"
-      :text="t('incidents.title')"
+      :text="tr`Incidents`"
       :aria-description="badge.count || undefined"
     >
       <span v-if="badge.count > 0" class="count" :class="badge.tone" :data-text="badge.count" aria-hidden="true" />
     </RailEntry>
-    <RailEntry v-bind="linkTo('hosts')" :icon="Server" :text="t('shell.rail.hosts')" />
+    <RailEntry v-bind="linkTo('hosts')" :icon="Server" :text="tr`Hosts`" />
     <RailEntry
       v-if="inUse.services || linkTo('services').isCurrent"
       v-bind="linkTo('services')"
       :icon="Waypoints"
-      :text="t('services.title')"
+      :text="tr`Services`"
     />
     <RailEntry
       v-if="access.canAll('admin') && (inUse.functions || linkTo('functions').isCurrent)"
       v-bind="linkTo('functions')"
       :icon="SquareFunction"
-      :text="t('functions.title')"
+      :text="tr`Functions`"
     />
     <hr />
     <div class="heading">
-      <b v-if="rail.isExpanded">{{ t('shell.rail.label') }}</b>
+      <b v-if="rail.isExpanded">{{ tr`Clusters` }}</b>
       <DropdownMenu
         v-if="access.canAll('admin')"
         side="right"
@@ -110,7 +110,7 @@ const toggleText = computed(() => t(rail.isExpanded ? 'navigation.collapse' : 'n
         @choose="router.push({ name: $event })"
       >
         <template #trigger>
-          <button class="rail-entry" type="button" :aria-label="t('shell.rail.add')" :title="t('shell.rail.add')">
+          <button class="rail-entry" type="button" :aria-label="tr`Add a cluster`" :title="tr`Add a cluster`">
             <Plus :size="16" aria-hidden="true" />
           </button>
         </template>
@@ -119,9 +119,9 @@ const toggleText = computed(() => t(rail.isExpanded ? 'navigation.collapse' : 'n
     <RailClusters />
     <RailRecordings />
     <hr />
-    <RailEntry v-bind="linkTo('theory', 'simulator')" :icon="GraduationCap" :text="t('navigation.learn')" />
-    <RailEntry v-bind="linkTo('guide')" :icon="BookOpen" :text="t('navigation.guide')" />
-    <RailEntry v-bind="linkTo('settings')" :icon="Settings" :text="t('settings.title')" />
+    <RailEntry v-bind="linkTo('theory', 'simulator')" :icon="GraduationCap" :text="tr`Learn`" />
+    <RailEntry v-bind="linkTo('guide')" :icon="BookOpen" :text="tr`Guide`" />
+    <RailEntry v-bind="linkTo('settings')" :icon="Settings" :text="tr`Settings`" />
     <SignOutEntry v-if="access.identity?.isSignedIn" />
   </nav>
 </template>

@@ -1,18 +1,17 @@
 <script setup lang="ts">
 /** Hosts the operation dialog, and announces the end of a run that the dialog does not show. */
 import { computed, defineAsyncComponent, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isRunning } from '#contract/plans'
-import { useKeys, useOperations, useToasts, useTranslation } from '../../composables'
+import { useKeys, useOperations, useToasts } from '../../composables'
+import { RUN_STATE_LABELS } from '../../composables/labels/operations'
+import { labelIn, tr, translate } from '../../ui/i18n'
 
 const OperationDialog = defineAsyncComponent(() => import('../../components/operations/OperationDialog.vue'))
-const { t } = useI18n()
-const translate = useTranslation()
 const operations = useOperations()
 const toasts = useToasts()
 useKeys(
-  () => t('shell.keys.window'),
-  () => [{ keys: 'Mod+Enter', text: t('operate.apply.shortcut'), shownOnly: true, run: () => undefined }],
+  () => tr`Window`,
+  () => [{ keys: 'Mod+Enter', text: tr`Apply the open plan`, shownOnly: true, run: () => undefined }],
 )
 
 const runningIds = computed(() => [...operations.runs.values()].filter(isRunning).map(({ plan }) => plan.id))
@@ -20,7 +19,7 @@ watch(runningIds, (_ids, before) => {
   for (const run of before.flatMap((id) => operations.runs.get(id) ?? [])) {
     if (isRunning(run) || operations.dialog?.clusterId === run.plan.clusterId) continue
     toasts.show(
-      [translate(run.plan.title), run.plan.clusterName, t(`operate.states.${run.state}`)].join(' · '),
+      [translate(run.plan.title), run.plan.clusterName, labelIn(RUN_STATE_LABELS, run.state)].join(' · '),
       run.failure ? translate(run.failure.message) : undefined,
       run.state === 'done' ? 'info' : 'warning',
     )

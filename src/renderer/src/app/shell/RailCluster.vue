@@ -1,29 +1,28 @@
 <script setup lang="ts">
 /** One cluster in the sidebar. Its state is spelled out unless it is healthy. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { BellOff } from 'lucide-vue-next'
 import { fullNameOf } from '#contract/sites'
 import { CONDITION_NAMES } from '#core/observe'
-import { useRanking, useMessageFormatter, useHistorySubscription, useTranslation } from '../../composables'
+import { useRanking, useMessageFormatter, useHistorySubscription } from '../../composables'
 import { TONES, type RankedCluster } from '../../composables/ranking/model'
 import MaintenanceMark from '../../components/maintenance/MaintenanceMark.vue'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import { Tooltip } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
 import { useRail } from './useRail'
 
 const props = defineProps<{ ranked: RankedCluster; initials: string; current: boolean }>()
-const { t } = useI18n()
-const [formatMessage, translate, ranking, rail] = [useMessageFormatter(), useTranslation(), useRanking(), useRail()]
+const [formatMessage, ranking, rail] = [useMessageFormatter(), useRanking(), useRail()]
 const id = computed(() => props.ranked.cluster.id)
 const name = computed(() => fullNameOf(props.ranked.cluster))
 useHistorySubscription(id, 'row')
 const summary = computed(() => {
   const status = ranking.statusOf(id.value)
-  return status ? formatMessage(status.sentence) : t('shell.header.waiting')
+  return status ? formatMessage(status.sentence) : tr`Waiting for the first response from the cluster’s members.`
 })
 const state = computed(() =>
-  ranking.isLoading(id.value) ? t('page.loading') : translate(CONDITION_NAMES[props.ranked.condition]),
+  ranking.isLoading(id.value) ? tr`Loading…` : translate(CONDITION_NAMES[props.ranked.condition]),
 )
 </script>
 
@@ -41,9 +40,9 @@ const state = computed(() =>
       <template v-if="rail.isExpanded">
         <span class="rail-name">{{ name }}</span><span class="visually-hidden">: </span>
         <MaintenanceMark bare :cluster-id="id" />
-        <BellOff v-if="ranked.isSilenced" :size="12" role="img" :aria-label="t('incidents.alert.silenced')" />
+        <BellOff v-if="ranked.isSilenced" :size="12" role="img" :aria-label="tr`silenced`" />
         <small :class="ranked.condition === 'healthy' ? 'visually-hidden' : TONES[ranked.condition]">{{ state }}</small>
-        <small v-if="ranked.cluster.isSandbox && ranked.condition === 'healthy'">{{ t('sandbox.badge') }}</small>
+        <small v-if="ranked.cluster.isSandbox && ranked.condition === 'healthy'">{{ tr`Sandbox` }}</small>
       </template>
       <small v-else :data-text="initials" aria-hidden="true" />
     </RouterLink>

@@ -3,18 +3,17 @@
  * The clusters by group, in the user's order, which dragging or Alt+arrows changes. Folding hides only healthy ones.
  */
 import { computed, reactive, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import { ChevronDown, ChevronRight } from 'lucide-vue-next'
 import { useAccess, useClusters, useRanking } from '../../composables'
 import type { RankedCluster } from '../../composables/ranking/model'
+import { tr } from '../../ui/i18n'
 import { initialsOf } from './initials'
 import RailCluster from './RailCluster.vue'
 import { useRail } from './useRail'
 
 /** Of a larger fleet, the worst are listed, and the open one. */
 const LISTED_MAX = 40
-const { t } = useI18n()
 const [access, route, clusters, ranking, rail] = [useAccess(), useRoute(), useClusters(), useRanking(), useRail()]
 const initials = computed(() => initialsOf(clusters.list ?? []))
 const isCurrent = ({ cluster }: RankedCluster): boolean => cluster.id === route.params['clusterId']
@@ -81,7 +80,7 @@ function putBefore(moved: RankedCluster | undefined, next: RankedCluster | undef
       </ol>
     </template>
     <RouterLink v-if="more > 0" class="rail-entry group" to="/" :aria-current="undefined">{{
-      rail.isExpanded ? t('navigation.more', { n: more }) : `+${more}`
+      rail.isExpanded ? tr.context('navigation')`${more} more` : `+${more}`
     }}</RouterLink>
   </div>
 </template>

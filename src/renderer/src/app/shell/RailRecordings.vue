@@ -1,24 +1,24 @@
 <script setup lang="ts">
 /** The open recordings in the sidebar. They show no state, since none of them is live. */
-import { useI18n } from 'vue-i18n'
 import { Film } from 'lucide-vue-next'
 import { useOpenRecordings } from '../../composables/recordings/open-recordings'
 import { usePlayer } from '../../composables/recordings/player'
+import { labelIn, tr } from '../../ui/i18n'
+import { TOUR_NAME_LABELS } from '../../composables/tour/labels'
 import RailEntry from './RailEntry.vue'
 import { useRail } from './useRail'
 
-const { t } = useI18n()
 const [recordings, player, rail] = [useOpenRecordings(), usePlayer(), useRail()]
 </script>
 
 <template>
-  <div v-if="recordings.list.length > 0" class="recordings" role="group" :aria-label="t('recordings.title')">
-    <b v-if="rail.isExpanded">{{ t('recordings.title') }}</b>
+  <div v-if="recordings.list.length > 0" class="recordings" role="group" :aria-label="tr`Recordings`">
+    <b v-if="rail.isExpanded">{{ tr`Recordings` }}</b>
     <RailEntry
       v-for="{ id, name, shipped, clusterId, incidentId } of recordings.list"
       :key="id"
       :icon="Film"
-      :text="shipped ? t(`tour.names.${shipped}`) : name"
+      :text="shipped ? labelIn(TOUR_NAME_LABELS, shipped) : name"
       :to="`/clusters/${clusterId}/incidents/${encodeURIComponent(incidentId)}`"
       :is-current="id === player.current?.id"
     />

@@ -1,15 +1,16 @@
 <script setup lang="ts">
 /** The title and tabs of an entry of the sidebar, above the selected page. */
 import { computed, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import PageLinks from '../../components/navigation/PageLinks.vue'
 import { useAccess, useConsole, useRequest, useSites, useSystem } from '../../composables'
+import { SECTION_TITLES } from '../../composables/labels/navigation'
 import ErrorBoundary from './ErrorBoundary.vue'
+import type { SectionPage } from '../../composables/navigation/pages'
+import { labelIn } from '../../ui/i18n'
 import { useSectionTabs } from './useSectionTabs'
 
-const props = defineProps<{ section: string }>()
-const { t } = useI18n()
+const props = defineProps<{ section: SectionPage['section'] }>()
 const all = useSectionTabs()
 const [access, client, route, sites, system] = [useAccess(), useConsole(), useRoute(), useSites(), useSystem()]
 const { run: listTokens, value: tokens } = useRequest(() => client.call('tokens.list', {}))
@@ -31,8 +32,8 @@ const tabs = computed(() =>
 <template>
   <div class="frame">
     <header>
-      <h1>{{ t(`${section}.title`) }}</h1>
-      <PageLinks v-if="tabs.length > 1" variant="tabs" :label="t(`${section}.title`)" :links="tabs" />
+      <h1>{{ labelIn(SECTION_TITLES, section) }}</h1>
+      <PageLinks v-if="tabs.length > 1" variant="tabs" :label="labelIn(SECTION_TITLES, section)" :links="tabs" />
     </header>
     <div class="content">
       <ErrorBoundary><RouterView /></ErrorBoundary>

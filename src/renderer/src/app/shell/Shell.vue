@@ -3,11 +3,10 @@
  * Window layout: navigation rail, banners, page, drawer and time bar, plus the command palette and shortcuts dialog.
  */
 import { computed, ref, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import { fullNameOf } from '#contract/sites'
 import { CONDITION_NAMES } from '#core/observe'
-import { useAccess, useClusters, useConnection, useRanking, useTranslation } from '../../composables'
+import { useAccess, useClusters, useConnection, useRanking } from '../../composables'
 import { useScenarioCommands } from '../../features/theory/commands'
 import { hasTimeBar } from '../../composables/time/address'
 import { useTourCommands } from '../../composables/tour/commands'
@@ -15,6 +14,7 @@ import { useTour } from '../../composables/tour/tour'
 import Captions from '../../components/first-steps/Captions.vue'
 import NoAccess from '../../components/access/NoAccess.vue'
 import { LoadingState } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
 import LastKnownClusters from '../last-known/LastKnownClusters.vue'
 import { lastKnownAtLaunch } from '../last-known/storage'
 import { useSavedClusters } from '../last-known/useSavedClusters'
@@ -35,12 +35,10 @@ import { useShellCommands } from './useShellCommands'
 import { useTimeOfPage } from './useTimeOfPage'
 
 const access = useAccess()
-const { t } = useI18n()
 const route = useRoute()
 const clusters = useClusters()
 const connection = useConnection()
 const ranking = useRanking()
-const translate = useTranslation()
 const tour = useTour()
 const paletteOpen = ref(false)
 const keysOpen = ref(false)
@@ -58,12 +56,12 @@ const clusterId = computed(() => String(route.params['clusterId'] ?? ''))
 const title = computed(() => {
   const cluster = clusters.byId(clusterId.value)
   const condition = cluster && !ranking.isLoading(cluster.id) && ranking.of(cluster.id)?.condition
-  if (cluster?.recording) return `${t('recordings.badge')}: ${cluster.name}`
+  if (cluster?.recording) return `${tr`Recording`}: ${cluster.name}`
   if (cluster)
     return [fullNameOf(cluster), condition && translate(CONDITION_NAMES[condition])].filter(Boolean).join(': ')
-  return t(route.meta.title ?? 'shell.rail.overview')
+  return route.meta.title ? translate(route.meta.title) : tr`Overview`
 })
-watch(title, (next) => (document.title = `${next} · ${t('shell.product')}`), { immediate: true })
+watch(title, (next) => (document.title = `${next} · ${tr`Quorate`}`), { immediate: true })
 const ready = computed(() => (clusters.list !== null && access.isLoaded) || route.name === 'gallery')
 // The pages share one scroll container; each opens at its top.
 watch(
@@ -75,7 +73,7 @@ const skip = (): void => page.value?.focus()
 
 <template>
   <div class="shell">
-    <a class="skip" href="#page" @click.prevent="skip">{{ t('shell.skip') }}</a>
+    <a class="skip" href="#page" @click.prevent="skip">{{ tr`Skip to content` }}</a>
     <NavigationRail @palette="paletteOpen = true" />
     <GlobalBanners />
     <main id="page" ref="page" class="page" tabindex="-1">
@@ -86,7 +84,7 @@ const skip = (): void => page.value?.focus()
         <div v-else class="waiting">
           <LoadingState
             :rows="6"
-            :text="connection.state === 'connected' ? t('shell.connection.connected') : t('shell.connection.waiting')"
+            :text="connection.state === 'connected' ? tr`Connected` : tr`Connecting to the console service`"
           />
         </div>
       </ErrorBoundary>
@@ -95,7 +93,7 @@ const skip = (): void => page.value?.focus()
     <Captions v-if="tour.current && tour.caption && !tour.isDismissed" :tour="tour.current" :caption="tour.caption" />
     <TimeBar v-if="hasTimeBar(route)" />
     <footer v-else class="status-bar"><ConsoleStatusBar /></footer>
-    <aside id="tooltips" class="tooltips" :aria-label="t('shell.tooltips')" />
+    <aside id="tooltips" class="tooltips" :aria-label="tr`Tooltips`" />
     <CommandPalette v-model:open="paletteOpen" />
     <ShortcutsDialog v-model:open="keysOpen" />
     <Operations />

@@ -1,12 +1,11 @@
 <script setup lang="ts">
 /** Lists the keyboard shortcuts of the window and of the current page. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useKeyboard } from '../../composables'
 import { Dialog, KeyHint } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const open = defineModel<boolean>('open', { required: true })
-const { t } = useI18n()
 const keyboard = useKeyboard()
 /** Groups with the same name are merged; the page's own come first. */
 const groups = computed(() => {
@@ -20,7 +19,7 @@ const groups = computed(() => {
 </script>
 
 <template>
-  <Dialog v-model:open="open" :title="t('shell.keys.title')" :width-px="640">
+  <Dialog v-model:open="open" :title="tr`Keyboard shortcuts`" :width-px="640">
     <div class="groups">
       <section v-for="[name, bindings] in groups" :key="name">
         <h3>{{ name }}</h3>

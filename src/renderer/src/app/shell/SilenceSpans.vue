@@ -1,22 +1,23 @@
 <script setup lang="ts">
 /** Silences and maintenance windows as bands below the track of the time bar. The Silences page lists them. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isMaintenance } from '#contract/silences'
 import { useFormat, useSilences } from '../../composables'
 import { spanStyleOn } from '../../composables/incidents/model'
+import { labelIn, tr } from '../../ui/i18n'
+import { SILENCE_KIND_LABELS } from './labels'
 import type { TimeWindow } from './time-scale'
 
 const props = defineProps<{ clusterId: string | null; axis: TimeWindow }>()
-const [{ t }, silences, format] = [useI18n(), useSilences(), useFormat()]
+const [silences, format] = [useSilences(), useFormat()]
 const spans = computed(() =>
   silences.of(props.clusterId ?? undefined).flatMap((silence) => {
     const { id, fromMs, untilMs, reason } = silence
     const place = spanStyleOn(props.axis, fromMs, untilMs)
     if (!place) return []
     const kind = isMaintenance(silence) ? 'maintenance' : 'silence'
-    const until = t('silences.times.inForce', { until: format.value.when(untilMs) })
-    return [{ id, place, kind, text: [t(`silences.${kind}`), reason, until].join(' · ') }]
+    const until = tr`until ${format.value.when(untilMs)}`
+    return [{ id, place, kind, text: [labelIn(SILENCE_KIND_LABELS, kind), reason, until].join(' · ') }]
   }),
 )
 </script>

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** Selects the range and the moment, live or recorded, for all pages, and shows the console's status at its end. */
 import { computed, ref, toRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import { Pause, Play, SkipBack, SkipForward } from 'lucide-vue-next'
 import { SPEEDS, useConnection, useFormat, useIncidents, useTime, type Speed } from '../../composables'
 import { useOpenRecordings } from '../../composables/recordings/open-recordings'
 import IncidentSpans from '../../components/incidents/IncidentSpans.vue'
 import { IconButton, Select } from '../../ui'
+import { tr } from '../../ui/i18n'
 import ConsoleStatusBar from './ConsoleStatusBar.vue'
 import SilenceSpans from './SilenceSpans.vue'
 import TimeRangeControls from './TimeRangeControls.vue'
@@ -15,7 +15,6 @@ import TimeTrack from './TimeTrack.vue'
 import { useGaps } from './useGaps'
 import { useTimeTicks } from './useTimeTicks'
 
-const { t } = useI18n()
 const route = useRoute()
 const time = useTime()
 const connection = useConnection()
@@ -41,22 +40,20 @@ const previous = computed(() =>
 const next = computed(() => (time.isLive ? undefined : stops.value.find((tick) => tick.atMs > time.atMs)))
 const text = computed(() =>
   time.isLive
-    ? t('shell.time.atLive', { time: format.value.clock(time.nowMs) })
-    : t('shell.time.atPast', { time: format.value.when(time.atMs), age: format.value.span(time.nowMs - time.atMs) }),
+    ? tr`Live, ${format.value.clock(time.nowMs)}`
+    : tr`${format.value.when(time.atMs)}, ${format.value.span(time.nowMs - time.atMs)} ago`,
 )
 const speed = computed({ get: () => time.speed, set: (value: Speed) => (time.speed = value) })
 const speeds = SPEEDS.map((value) => ({ value, text: `${value}×` }))
-const playLabel = computed(() =>
-  time.isLive ? t('shell.time.pause') : time.playing ? t('shell.time.stop') : t('shell.time.play'),
-)
+const playLabel = computed(() => (time.isLive ? tr`Pause at this time` : time.playing ? tr`Stop playback` : tr`Play`))
 </script>
 
 <template>
-  <section class="time-bar" :class="{ at: !time.isLive }" :aria-label="t('shell.time.label')">
+  <section class="time-bar" :class="{ at: !time.isLive }" :aria-label="tr`Time bar`">
     <div class="controls">
       <IconButton
         size="s"
-        :label="t('shell.time.previous')"
+        :label="tr`Previous event`"
         :disabled="!previous"
         @press="previous && time.goTo(previous.atMs)"
         ><SkipBack :size="14"
@@ -64,7 +61,11 @@ const playLabel = computed(() =>
       <IconButton size="s" :label="playLabel" keys="Space" @press="time.togglePause()"
         ><Pause v-if="time.isLive || time.playing" :size="14" /><Play v-else :size="14"
       /></IconButton>
-      <IconButton size="s" :label="t('shell.time.next')" :disabled="!next" @press="next && time.goTo(next.atMs)"
+      <IconButton
+        size="s"
+        :label="tr.context('shell')`Next event`"
+        :disabled="!next"
+        @press="next && time.goTo(next.atMs)"
         ><SkipForward :size="14"
       /></IconButton>
       <Select
@@ -72,7 +73,7 @@ const playLabel = computed(() =>
         v-model="speed"
         class="speed"
         size="s"
-        :label="t('shell.time.speed')"
+        :label="tr`Playback speed`"
         :options="speeds"
       />
     </div>
@@ -85,7 +86,7 @@ const playLabel = computed(() =>
         :ticks="ticks"
         :gaps="gaps"
         :selection="time.selection"
-        :label="t('shell.time.track')"
+        :label="tr`Selected time`"
         :text="text"
         :clock="format.clock"
         @seek="time.goTo"
@@ -104,19 +105,19 @@ const playLabel = computed(() =>
       </div>
     </div>
     <TimeRangeControls v-model:is-typing="isTyping" />
-    <button v-if="time.recording" type="button" class="live" @click="time.goLive()">{{ t('recordings.toEnd') }}</button>
+    <button v-if="time.recording" type="button" class="live" @click="time.goLive()">{{ tr`Skip to end` }}</button>
     <button
       v-else
       type="button"
       class="live"
       :class="{ on: time.isLive, cut: connection.state !== 'connected' }"
       :aria-pressed="time.isLive"
-      :title="t('shell.time.toLive')"
+      :title="tr`Go live`"
       @click="time.goLive()"
     >
-      <span class="dot" aria-hidden="true" />{{ t('shell.time.live') }}
+      <span class="dot" aria-hidden="true" />{{ tr`Live` }}
     </button>
-    <button type="button" class="clock" :title="t('shell.time.type')" @click="isTyping = true">
+    <button type="button" class="clock" :title="tr`Type a time…`" @click="isTyping = true">
       {{ format.clock(time.atMs) }}
     </button>
     <ConsoleStatusBar />

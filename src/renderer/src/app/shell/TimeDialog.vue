@@ -1,16 +1,16 @@
 <script setup lang="ts">
 /** Goes to a typed moment, or shows a typed period. */
 import { ref, shallowRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { ok, parseTime, type Result } from '#core/base'
 import FormDialog from '../../components/editing/FormDialog.vue'
 import { useFailureFormatter, useFormat, useTime } from '../../composables'
 import { RANGE_LIMITS } from '../../composables/time/useRange'
 import { Field, TextInput } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const emit = defineEmits<{ close: [] }>()
 const TIME_OF_DAY = /^\s*\d\d?(:\d\d){1,2}\s*$/
-const [{ t }, format, time, describe] = [useI18n(), useFormat(), useTime(), useFailureFormatter()]
+const [format, time, describe] = [useFormat(), useTime(), useFailureFormatter()]
 const [from, to] = [ref(''), ref('')]
 const errors = shallowRef<{ readonly from?: string; readonly to?: string }>({})
 
@@ -27,12 +27,12 @@ function show(): typeof errors.value | undefined {
     : parseTime(to.value, TIME_OF_DAY.test(to.value) ? { nowMs: fromMs, direction: 'future' } : rule)
   if (!end.ok) return { to: describe(end.error).text }
   const [firstMs, toMs] = [isMoment ? time.fromMs : time.bounds.fromMs, Math.min(end.value, rule.nowMs)]
-  if (fromMs > rule.nowMs) return { from: t('shell.time.tooLate', { time: format.value.when(rule.nowMs) }) }
-  if (!isMoment && toMs <= fromMs) return { to: t('shell.time.backwards') }
-  if (toMs < firstMs) return { from: t('shell.time.tooEarly', { time: format.value.when(firstMs) }) }
+  if (fromMs > rule.nowMs) return { from: tr`Nothing was recorded after ${format.value.when(rule.nowMs)}.` }
+  if (!isMoment && toMs <= fromMs) return { to: tr.context('shell')`The period must end after it begins.` }
+  if (toMs < firstMs) return { from: tr`Nothing was recorded before ${format.value.when(firstMs)}.` }
   const period = { fromMs: Math.max(fromMs, firstMs), toMs }
   if (toMs - period.fromMs > RANGE_LIMITS.lengthMsMax)
-    return { to: t('shell.time.tooLong', { span: format.value.span(RANGE_LIMITS.lengthMsMax) }) }
+    return { to: tr`The period may be at most ${format.value.span(RANGE_LIMITS.lengthMsMax)} long.` }
   if (isMoment) time.goTo(fromMs)
   else time.zoomTo(period)
   return undefined
@@ -45,11 +45,14 @@ function send(): Result<null> | null {
 </script>
 
 <template>
-  <FormDialog :title="t('shell.time.typeTitle')" :action="t('shell.time.show')" :send="send" @close="emit('close')">
-    <Field :label="t('shell.time.from')" :hint="t('shell.time.fromHint')" :error="errors.from ?? null"
+  <FormDialog :title="tr`Go to a time or period`" :action="tr`Show`" :send="send" @close="emit('close')">
+    <Field
+      :label="tr`Time or start`"
+      :hint="tr`For example: 14:30, 2h, yesterday 9:00 or 2030-01-31 13:00 UTC`"
+      :error="errors.from ?? null"
       ><TextInput v-model="from" :maxlength="80"
     /></Field>
-    <Field :label="t('shell.time.to')" :hint="t('shell.time.toHint')" :error="errors.to ?? null"
+    <Field :label="tr.context('shell')`End`" :hint="tr`Leave it empty to go to one moment.`" :error="errors.to ?? null"
       ><TextInput v-model="to" :maxlength="80"
     /></Field>
   </FormDialog>

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** The track of the time bar: a slider over recorded time, with elections as ticks. */
 import { computed, ref, useTemplateRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { axisText } from '../../composables/charts/axis'
 import { useElementSize } from '../../ui/drawing/element-size'
+import { locale, tr } from '../../ui/i18n'
 import { labelStepMs, labelTimes, momentAt, fractionOf, type TimeTick, type TimeWindow } from './time-scale'
 
 const props = defineProps<{
@@ -24,7 +24,6 @@ const LABELS_MAX = 9
 const LABEL_WIDTH_PX = 76
 const STEP_MS = 1_000
 const PAGE_MS = 30_000
-const { t, locale } = useI18n()
 const track = useTemplateRef<HTMLElement>('track')
 const size = useElementSize(track)
 const labelsMax = computed(() => Math.max(1, Math.min(LABELS_MAX, Math.floor(size.value.width / LABEL_WIDTH_PX))))
@@ -109,7 +108,7 @@ function onKey(event: KeyboardEvent): void {
       :key="toMs"
       class="gap"
       :style="{ left: percent(fromMs), width: `calc(${percent(toMs)} - ${percent(fromMs)})` }"
-      :title="t('shell.time.gap', { from: clock(fromMs), to: clock(toMs) })"
+      :title="tr`Not observed from ${clock(fromMs)} to ${clock(toMs)}`"
     />
     <span
       v-for="tick in shownTicks"

@@ -1,5 +1,4 @@
 import { computed, type ComputedRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import { present } from '#core/base'
 import type { PageLink } from '../../components/navigation/page-link'
@@ -13,6 +12,7 @@ import {
 } from '../../composables'
 import { useMemberViews } from '../../composables/navigation/member-views'
 import { useReadinessSummaries } from '../../composables/readiness/summaries'
+import { translate } from '../../ui/i18n'
 import { CLUSTER_PAGES } from '../pages'
 
 export interface ClusterTab extends PageLink {
@@ -22,7 +22,6 @@ export interface ClusterTab extends PageLink {
 
 /** Returns the tabs that apply to a cluster. The open page stays listed even when it has nothing to show. */
 export function useClusterTabs(clusterId: () => string): ComputedRef<readonly ClusterTab[]> {
-  const { t } = useI18n({ useScope: 'global' })
   const route = useRoute()
   const clusters = useClusters()
   const incidents = useIncidents()
@@ -41,7 +40,7 @@ export function useClusterTabs(clusterId: () => string): ComputedRef<readonly Cl
     const { group, member } = route.query
     return {
       name: page.name,
-      text: t(page.label?.(cluster) ?? `shell.tabs.${page.name}`),
+      text: translate(typeof page.label === 'function' ? page.label(cluster) : page.label),
       to: {
         name: page.name,
         params: { clusterId: clusterId() },
@@ -76,7 +75,7 @@ export function useClusterTabs(clusterId: () => string): ComputedRef<readonly Cl
       const views = own.map((page) => linkTo(page, cluster))
       return {
         ...linkTo(first, cluster),
-        ...(first.tabLabel && { text: t(first.tabLabel) }),
+        ...(first.tabLabel && { text: translate(first.tabLabel) }),
         isCurrent: views.some(({ name, isCurrent }) => isCurrent || name === parent),
         badge: views.find(({ badge }) => badge?.count && (badge.tone !== 'plain' || views.length === 1))?.badge,
         views,

@@ -1,8 +1,8 @@
 import { shallowRef, watch, type Ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter, type RouteLocationRaw } from 'vue-router'
 import type { ClusterInfo } from '#contract/clusters'
 import { fullNameOf } from '#contract/sites'
+import { t } from '#core/base'
 import { sshHostOf } from '#core/observe'
 import {
   useAccess,
@@ -12,32 +12,32 @@ import {
   useHosts,
   useMoments,
   useOperations,
-  useTranslation,
   type Command,
 } from '../../composables'
-import { memberWords, useSearchWords } from '../../composables/commands/search'
+import { memberWords, pageWords } from '../../composables/commands/search'
+import { PAGE_VIEW_LABELS } from '../../composables/labels/navigation'
 import { useMemberViews } from '../../composables/navigation/member-views'
+import { tr, translate } from '../../ui/i18n'
 import { useIncidentCommands } from './useIncidentCommands'
 
 /** By route, the labels of the pages that every cluster has. */
 const PAGES = {
-  health: 'shell.tabs.health',
-  metrics: 'shell.tabs.metrics',
-  replication: 'shell.tabs.replication',
-  readiness: 'shell.tabs.readiness',
-  operations: 'shell.tabs.operations',
-  audit: 'operations.views.audit',
-  'cluster-settings': 'settings.title',
+  health: t`Health`,
+  metrics: t`All metrics`,
+  replication: t`Replication`,
+  readiness: t`Readiness`,
+  operations: t`Operations`,
+  audit: t`Audit log`,
+  'cluster-settings': t`Settings`,
 }
 /** The same for the addresses of a cluster that are no tab or view of it. */
-const SHORTCUTS = ['operation-settings', 'rules', 'silences']
+const SHORTCUTS = { 'operation-settings': t`Permissions and logins`, rules: t`Alert rules`, silences: t`Silences` }
 
 const byEngine = (clusters: readonly ClusterInfo[]): Iterable<ClusterInfo[]> =>
   Map.groupBy(clusters, ({ engine, site }) => `${engine} ${site}`).values()
 
 /** Adds the fleet's open incidents, members, hosts, tabs, verbs and parameters to the palette when it opens. */
 export function useFleetCommands(isPaletteOpen: Ref<boolean>): void {
-  const { t } = useI18n()
   const access = useAccess()
   const client = useConsole()
   const clusters = useClusters()
@@ -46,8 +46,6 @@ export function useFleetCommands(isPaletteOpen: Ref<boolean>): void {
   const operations = useOperations()
   const route = useRoute()
   const router = useRouter()
-  const translate = useTranslation()
-  const wordsOf = useSearchWords()
   const memberViewsOf = useMemberViews()
   const incidentCommands = useIncidentCommands()
   const goTo = (to: RouteLocationRaw) => (): void => void router.push(to)
@@ -57,8 +55,8 @@ export function useFleetCommands(isPaletteOpen: Ref<boolean>): void {
   function placesOf(cluster: ClusterInfo): Command[] {
     const group = fullNameOf(cluster)
     const params = { clusterId: cluster.id }
-    const labelled = (names: readonly string[]) => names.map((name) => [name, `shell.tabs.${name}`] as const)
-    const views = isOpen(cluster) ? [] : [...Object.entries(PAGES), ...labelled(memberViewsOf(cluster.id))]
+    const memberViews = memberViewsOf(cluster.id).map((name) => [name, PAGE_VIEW_LABELS[name]] as const)
+    const views = isOpen(cluster) ? [] : [...Object.entries(PAGES), ...memberViews]
     return [
       ...moments
         .membersOf(cluster.id)
@@ -69,11 +67,11 @@ export function useFleetCommands(isPaletteOpen: Ref<boolean>): void {
           words: memberWords(member),
           run: goTo({ name: 'topology', params, query: { member: member.nodeId } }),
         })),
-      ...[...views, ...labelled(SHORTCUTS)].map(([name, label]) => ({
+      ...[...views, ...Object.entries(SHORTCUTS)].map(([name, label]) => ({
         id: `page.${name}.${cluster.id}`,
-        text: t(label),
+        text: translate(label),
         group,
-        words: wordsOf(name),
+        words: pageWords(name),
         run: goTo({ name, params }),
       })),
     ]
@@ -101,7 +99,7 @@ export function useFleetCommands(isPaletteOpen: Ref<boolean>): void {
       const listed = await client.call('readiness.parameterNames', { clusterId })
       if (!listed.ok || listed.value.length === 0) continue
       return alike.flatMap((cluster) => {
-        const group = `${t('shell.tabs.parameters')} · ${fullNameOf(cluster)}`
+        const group = `${tr`Parameters`} · ${fullNameOf(cluster)}`
         return listed.value.map(({ name }) => ({
           id: `parameter.${cluster.id}.${name}`,
           text: name,
@@ -123,7 +121,7 @@ export function useFleetCommands(isPaletteOpen: Ref<boolean>): void {
     return [...new Set(names)].map((host) => ({
       id: `host.${host}`,
       text: host,
-      group: t('shell.rail.hosts'),
+      group: tr`Hosts`,
       run: goTo({ name: 'hosts', query: { host } }),
     }))
   }

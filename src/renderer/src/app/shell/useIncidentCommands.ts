@@ -1,4 +1,3 @@
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { affectedClusterIds, type Incident } from '#contract/incidents'
 import type { OfferedVerb } from '#contract/plans'
@@ -14,6 +13,7 @@ import {
 import { incidentRoute, useIncidentText } from '../../composables/incidents/useIncidentText'
 import { useAdviceLink, useAdvisedVerb } from '../../composables/operations/useAdvice'
 import { isRepairVerb } from '../../composables/operations/useRepair'
+import { tr } from '../../ui/i18n'
 
 type Step = Pick<Command, 'text' | 'words' | 'danger' | 'run'>
 
@@ -22,7 +22,7 @@ type Step = Pick<Command, 'text' | 'words' | 'danger' | 'run'>
  * slow site holds up no other.
  */
 export function useIncidentCommands(): () => Promise<Command[]>[] {
-  const [{ t }, router, access, client, clusters] = [useI18n(), useRouter(), useAccess(), useConsole(), useClusters()]
+  const [router, access, client, clusters] = [useRouter(), useAccess(), useConsole(), useClusters()]
   const [incidents, incidentText, operations, time] = [useIncidents(), useIncidentText(), useOperations(), useTime()]
   const [linkOf, advisedVerbOf] = [useAdviceLink(), useAdvisedVerb()]
 
@@ -35,7 +35,7 @@ export function useIncidentCommands(): () => Promise<Command[]>[] {
       const { text, isDestructive } = advisedVerbOf(verb, action.input, member)
       return {
         text,
-        words: `${verb.id} ${isRepairVerb(verb.id) ? `repair ${t('operate.repair.title')}` : ''}`,
+        words: `${verb.id} ${isRepairVerb(verb.id) ? `repair ${tr`Repair`}` : ''}`,
         danger: isDestructive,
         run: () => operations.plan(clusterId, verb.id, action.input),
       }
@@ -54,7 +54,7 @@ export function useIncidentCommands(): () => Promise<Command[]>[] {
       const own = {
         id: `incident.${incident.id}`,
         text: incidentText.title(incident),
-        group: `${t('incidents.title')} · ${names}`,
+        group: `${tr`Incidents`} · ${names}`,
         words: step ? `${step.text} ${step.words}` : nextStep ? incidentText.phrase(nextStep.sentence) : '',
         run: () => void router.push(incidentRoute(incident, affectedClusterIds(incident).find(clusters.byId))),
       }

@@ -1,5 +1,4 @@
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { fullNameOf } from '#contract/sites'
 import {
@@ -16,8 +15,12 @@ import {
 } from '../../composables'
 import { usePlayer } from '../../composables/recordings/player'
 import { hasTimeBar } from '../../composables/time/address'
-import { clusterWords, useSearchWords } from '../../composables/commands/search'
+import { clusterWords, pageWords } from '../../composables/commands/search'
 import type { Settings } from '#contract/system'
+import { SECTION_TITLES } from '../../composables/labels/navigation'
+import { LANGUAGE_LABELS } from '../../composables/labels/languages'
+import { THEME_LABELS } from '../../composables/labels/settings'
+import { labelIn, tr } from '../../ui/i18n'
 import { useClusterTabs } from './useClusterTabs'
 import { useRail } from './useRail'
 import { useSectionTabs } from './useSectionTabs'
@@ -27,7 +30,6 @@ const NUMBERED_MAX = 9
 
 export function useShellCommands(open: { readonly openPalette: () => void; readonly openKeys: () => void }): void {
   const access = useAccess()
-  const { t } = useI18n({ useScope: 'global' })
   const router = useRouter()
   const route = useRoute()
   const clusters = useClusters()
@@ -43,27 +45,26 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
   const openGuide = (): void => void router.push('/guide')
   const set = async (part: Partial<Settings>): Promise<void> => {
     const result = await system.change(part)
-    if (!result.ok) toasts.fail(t('shell.failed.settings'), result.error)
+    if (!result.ok) toasts.fail(tr`Could not save the setting`, result.error)
   }
   const tabs = useClusterTabs(() => clusterId.value)
   const sectionTabs = useSectionTabs()
   const rail = useRail()
-  const wordsOf = useSearchWords()
 
   useKeys(
-    () => t('shell.keys.window'),
+    () => tr`Window`,
     (): KeyBinding[] => [
-      { keys: 'Mod+Shift+P', text: t('shell.keys.palette'), everywhere: true, run: open.openPalette },
+      { keys: 'Mod+Shift+P', text: tr`Commands`, everywhere: true, run: open.openPalette },
       { keys: 'Mod+K', text: '', everywhere: true, run: open.openPalette },
-      { keys: '?', text: t('shell.keys.list'), run: open.openKeys },
-      { keys: 'Mod+1', shown: 'Mod+1–9', text: t('shell.keys.cluster'), shownOnly: true, run: () => undefined },
-      { keys: '1', shown: '1–9', text: t('shell.keys.tabs'), shownOnly: true, run: () => undefined },
-      { keys: '/', text: t('shell.keys.filter'), run: focusFilter },
-      { keys: 'Mod+,', text: t('shell.keys.settings'), run: () => go('settings') },
-      { keys: 'G', text: t('shell.keys.overview'), run: () => go('overview') },
-      { keys: 'Mod+B', text: t('navigation.toggle'), everywhere: true, run: rail.toggle },
-      { keys: 'F1', text: t('navigation.guide'), run: openGuide },
-      { keys: 'Escape', text: t('shell.keys.close'), shownOnly: true, run: () => undefined },
+      { keys: '?', text: tr`This list`, run: open.openKeys },
+      { keys: 'Mod+1', shown: 'Mod+1–9', text: tr`Cluster 1 to 9`, shownOnly: true, run: () => undefined },
+      { keys: '1', shown: '1–9', text: tr`Go to cluster tab 1–9`, shownOnly: true, run: () => undefined },
+      { keys: '/', text: tr`Filter`, run: focusFilter },
+      { keys: 'Mod+,', text: tr`Settings`, run: () => go('settings') },
+      { keys: 'G', text: tr`Overview`, run: () => go('overview') },
+      { keys: 'Mod+B', text: tr`Expand or collapse the sidebar`, everywhere: true, run: rail.toggle },
+      { keys: 'F1', text: tr`Guide`, run: openGuide },
+      { keys: 'Escape', text: tr`Close or clear`, shownOnly: true, run: () => undefined },
     ],
   )
   // Hidden from the shortcuts dialog, which has one entry for all nine.
@@ -74,25 +75,25 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
     ...tabs.value.map(({ to }, at) => ({ keys: `${(at + 1) % 10}`, text: '', run: () => void router.push(to) })),
   ])
   useKeys(
-    () => t('shell.keys.timeBar'),
+    () => tr`Time bar`,
     (): KeyBinding[] =>
       lacksTimeBar.value
         ? []
         : [
-            { keys: 'Space', text: t('shell.keys.pause'), run: () => time.togglePause() },
+            { keys: 'Space', text: tr`Pause or play`, run: () => time.togglePause() },
             {
               keys: 'ArrowLeft',
               shown: 'ArrowLeft ArrowRight',
-              text: t('shell.keys.back'),
+              text: tr`Go back or forward 1 second`,
               run: () => time.step(-TIME_LIMITS.stepMs),
             },
             {
               keys: 'Shift+ArrowLeft',
               shown: 'Shift+ArrowLeft Shift+ArrowRight',
-              text: t('shell.keys.farBack'),
+              text: tr`Go back or forward 30 seconds`,
               run: () => time.step(-TIME_LIMITS.longStepMs),
             },
-            { keys: 'L', shown: 'L End', text: t('shell.keys.live'), run: () => time.goLive() },
+            { keys: 'L', shown: 'L End', text: tr`Live`, run: () => time.goLive() },
           ],
   )
   useKeys('', (): KeyBinding[] =>
@@ -106,16 +107,16 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
   )
 
   useCommands((): Command[] => {
-    const goTo = t('shell.palette.goTo')
-    const action = t('shell.palette.action')
-    const learn = t('navigation.learn')
+    const goTo = tr`Go to`
+    const action = tr.context('shell')`Action`
+    const learn = tr`Learn`
     return [
       ...tabs.value.flatMap((tab, at) =>
         tab.views.map(({ name, text, to }) => ({
           id: `page.${name}`,
           text: name === tab.name ? tab.text : text,
           group: clusters.byId(clusterId.value)?.name ?? goTo,
-          words: `${tab.text} ${wordsOf(name)}`,
+          words: `${tab.text} ${pageWords(name)}`,
           ...(name === tab.name && { keys: `${(at + 1) % 10}` }),
           run: () => void router.push(to),
         })),
@@ -128,60 +129,54 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
         ...(at < NUMBERED_MAX ? { keys: `Mod+${at + 1}` } : {}),
         run: () => go('topology', cluster.id),
       })),
-      { id: 'go.overview', text: t('shell.rail.overview'), group: goTo, keys: 'G', run: () => go('overview') },
-      { id: 'go.hosts', text: t('shell.rail.hosts'), group: goTo, words: wordsOf('hosts'), run: () => go('hosts') },
+      { id: 'go.overview', text: tr`Overview`, group: goTo, keys: 'G', run: () => go('overview') },
+      { id: 'go.hosts', text: tr`Hosts`, group: goTo, words: pageWords('hosts'), run: () => go('hosts') },
       {
         id: 'go.locations',
-        text: t('hosts.page.locations'),
-        group: t('shell.rail.hosts'),
-        words: wordsOf('locations'),
+        text: tr`Member locations`,
+        group: tr`Hosts`,
+        words: pageWords('locations'),
         run: () => void router.push({ name: 'hosts', query: { locations: clusterId.value } }),
       },
-      {
-        id: 'go.services',
-        text: t('services.title'),
-        group: goTo,
-        words: wordsOf('services'),
-        run: () => go('services'),
-      },
+      { id: 'go.services', text: tr`Services`, group: goTo, words: pageWords('services'), run: () => go('services') },
       ...sectionTabs.value.map(({ name, text, section }) => ({
         id: `go.${name}`,
         text,
-        group: t(`${section}.title`),
-        words: wordsOf(name),
-        ...(name === 'settings' && { text: t('settings.title'), group: goTo, keys: 'Mod+,' }),
+        group: labelIn(SECTION_TITLES, section),
+        words: pageWords(name),
+        ...(name === 'settings' && { text: tr`Settings`, group: goTo, keys: 'Mod+,' }),
         run: () => go(name),
       })),
       {
         id: 'go.guide',
-        text: t('navigation.guide'),
+        text: tr`Guide`,
         group: goTo,
         keys: 'F1',
-        words: t('navigation.guideWords'),
+        words: tr`help manual documentation`,
         run: openGuide,
       },
       ...(access.canAll('admin')
         ? [
-            { id: 'add.attach', text: t('shell.rail.attach'), group: action, run: () => go('attach') },
-            { id: 'add.local', text: t('shell.rail.startLocal'), group: action, run: () => go('create') },
-            { id: 'add.adopt', text: t('hosts.takeUp.title'), group: action, run: () => go('adopt') },
+            { id: 'add.attach', text: tr`Attach a cluster`, group: action, run: () => go('attach') },
+            { id: 'add.local', text: tr`Create a cluster`, group: action, run: () => go('create') },
+            { id: 'add.adopt', text: tr`Adopt a cluster`, group: action, run: () => go('adopt') },
           ]
         : []),
       ...(access.canAll('operate')
         ? [
-            { id: 'recording.open', text: t('recordings.open'), group: action, run: () => void player.pick() },
+            { id: 'recording.open', text: tr`Open a recording…`, group: action, run: () => void player.pick() },
             {
               id: 'logs.diagnose',
-              text: t('logFiles.open'),
+              text: tr`Diagnose log files…`,
               group: action,
-              words: wordsOf('log-files'),
+              words: pageWords('log-files'),
               run: () => go('log-files'),
             },
           ]
         : []),
       {
         id: 'rail.toggle',
-        text: t(rail.isExpanded ? 'navigation.collapse' : 'navigation.expand'),
+        text: rail.isExpanded ? tr`Collapse sidebar` : tr`Expand sidebar`,
         group: action,
         keys: 'Mod+B',
         run: rail.toggle,
@@ -189,35 +184,35 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
       time.isLive
         ? {
             id: 'time.hold',
-            text: t('shell.time.pause'),
-            group: t('shell.time.label'),
+            text: tr`Pause at this time`,
+            group: tr`Time bar`,
             ...(lacksTimeBar.value ? {} : { keys: 'Space' }),
             run: () => time.togglePause(),
           }
         : {
             id: 'time.live',
-            text: t(time.recording ? 'recordings.toEnd' : 'shell.time.toLive'),
-            group: t('shell.time.label'),
+            text: time.recording ? tr`Skip to end` : tr`Go live`,
+            group: tr`Time bar`,
             keys: 'L',
             run: () => time.goLive(),
           },
-      { id: 'keys', text: t('settings.keys'), group: action, keys: '?', run: open.openKeys },
+      { id: 'keys', text: tr`Show keyboard shortcuts`, group: action, keys: '?', run: open.openKeys },
       ...(['system', 'light', 'dark'] as const).map((theme) => ({
         id: `theme.${theme}`,
-        text: t(`settings.themes.${theme}`),
-        group: t('settings.theme'),
+        text: labelIn(THEME_LABELS, theme),
+        group: tr`Theme`,
         run: () => void set({ theme }),
       })),
       ...(['en', 'zh-CN'] as const).map((language) => ({
         id: `language.${language}`,
-        text: t(`settings.languages.${language}`),
-        group: t('settings.language'),
+        text: labelIn(LANGUAGE_LABELS, language),
+        group: tr`Language`,
         run: () => void set({ language }),
       })),
-      { id: 'go.theory', text: t('shell.rail.theory'), group: learn, ranksLast: true, run: () => go('theory') },
-      { id: 'go.simulator', text: t('simulator.title'), group: learn, ranksLast: true, run: () => go('simulator') },
+      { id: 'go.theory', text: tr`Theory`, group: learn, ranksLast: true, run: () => go('theory') },
+      { id: 'go.simulator', text: tr`Simulator`, group: learn, ranksLast: true, run: () => go('simulator') },
       ...(router.hasRoute('gallery')
-        ? [{ id: 'go.gallery', text: t('gallery.title'), group: goTo, run: () => go('gallery') }]
+        ? [{ id: 'go.gallery', text: tr`Gallery`, group: goTo, run: () => go('gallery') }]
         : []),
     ]
   })

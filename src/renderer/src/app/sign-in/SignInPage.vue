@@ -1,16 +1,18 @@
 <script setup lang="ts">
 /** Replaces the whole window until the user has signed in. The route stays in the address, so a link survives it. */
 import { onMounted, ref, useTemplateRef, watchEffect } from 'vue'
-import { useI18n } from 'vue-i18n'
+import type { Language } from '#core/base'
 import { signIn, singleSignOnLink, takeSignInProblem, type SignInProblem } from '../../bridge'
 import { useTheme } from '../../composables'
+import { LANGUAGE_LABELS } from '../../composables/labels/languages'
 import { Button, Field, Notice, Segmented, TextInput } from '../../ui'
+import { labelIn, locale, tr } from '../../ui/i18n'
 import { loadAppearance, saveAppearance } from '../appearance'
-import { setLanguage, type AppI18n, type Language } from '../i18n'
+import { setLanguage } from '../i18n'
 import { keepChosenLanguage, LANGUAGES } from './chosen-language'
+import { SIGN_IN_PROBLEM_LABELS } from './labels'
 
-const props = defineProps<{ i18n: AppI18n; singleSignOnUrl: string | null; isShared: boolean }>()
-const { t, locale } = useI18n()
+defineProps<{ singleSignOnUrl: string | null; isShared: boolean }>()
 const notice = ref(takeSignInProblem())
 const error = ref<SignInProblem | 'empty' | null>(null)
 const token = ref('')
@@ -18,7 +20,7 @@ const isBusy = ref(false)
 const form = useTemplateRef<HTMLFormElement>('form')
 const input = useTemplateRef<InstanceType<typeof TextInput>>('input')
 useTheme(() => loadAppearance().theme)
-watchEffect(() => (document.title = t('signIn.title')))
+watchEffect(() => (document.title = tr`Sign in to Quorate`))
 onMounted(() => form.value?.querySelector<HTMLElement>('button, input')?.focus())
 
 async function submit(): Promise<void> {
@@ -34,36 +36,40 @@ const leaveFor = (url: string): void => location.assign(singleSignOnLink(url))
 function chooseLanguage(language: Language): void {
   saveAppearance({ ...loadAppearance(), language })
   keepChosenLanguage(language)
-  void setLanguage(props.i18n, language)
+  void setLanguage(language)
 }
 </script>
 
 <template>
   <main class="sign-in">
     <form ref="form" class="card" @submit.prevent="submit">
-      <h1>{{ t('signIn.title') }}</h1>
+      <h1>{{ tr`Sign in to Quorate` }}</h1>
       <Notice v-if="notice" :severity="notice === 'ended' ? 'info' : 'critical'">{{
-        t(`signIn.problems.${notice}`)
+        labelIn(SIGN_IN_PROBLEM_LABELS, notice)
       }}</Notice>
       <template v-if="singleSignOnUrl">
-        <Button variant="primary" size="l" @press="leaveFor(singleSignOnUrl)">{{ t('signIn.singleSignOn') }}</Button>
-        <p class="or">{{ t('signIn.or') }}</p>
+        <Button variant="primary" size="l" @press="leaveFor(singleSignOnUrl)">{{ tr`Use single sign-on` }}</Button>
+        <p class="or">{{ tr`or` }}</p>
       </template>
       <Field
-        :label="t('signIn.token')"
-        :hint="t(isShared ? 'signIn.tokenHint' : 'signIn.runTokenHint')"
-        :error="error && t(`signIn.problems.${error}`)"
+        :label="tr`Token`"
+        :hint="
+          isShared
+            ? tr`Ask an administrator to create a token with “quorate token create”.`
+            : tr`Create a token with “quorate token create”, or open the URL that “quorate serve” printed at its last start.`
+        "
+        :error="error && labelIn(SIGN_IN_PROBLEM_LABELS, error)"
       >
         <TextInput ref="input" v-model="token" type="password" autocomplete="current-password" mono />
       </Field>
       <Button type="submit" size="l" :variant="singleSignOnUrl ? 'default' : 'primary'" :busy="isBusy">{{
-        t('signIn.submit')
+        tr`Sign in`
       }}</Button>
     </form>
     <Segmented
-      :model-value="locale as Language"
-      :label="t('settings.language')"
-      :options="LANGUAGES.map((value) => ({ value, text: t(`settings.languages.${value}`) }))"
+      :model-value="locale"
+      :label="tr`Language`"
+      :options="LANGUAGES.map((value) => ({ value, text: labelIn(LANGUAGE_LABELS, value) }))"
       @update:model-value="chooseLanguage"
     />
   </main>

@@ -1,5 +1,5 @@
 /** Carries a language that was chosen on the sign-in page into the user's settings, across the reload between them. */
-import type { Language } from '../i18n'
+import type { Language } from '#core/base'
 
 const STORAGE_KEY = 'quorate.chosen-language'
 export const LANGUAGES: readonly Language[] = ['en', 'zh-CN']

@@ -1,13 +1,16 @@
 <script setup lang="ts">
 /** Stands in for a page that only an admin can use. `isHome`: for the first-run screen. */
-import { useI18n } from 'vue-i18n'
 import { Lock } from 'lucide-vue-next'
 import { EmptyState } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 defineProps<{ isHome?: boolean }>()
-const { t } = useI18n()
 </script>
 
 <template>
-  <EmptyState :icon="Lock" :title="t(isHome ? 'access.noClusters' : 'access.adminOnly')" :text="t('access.ask')" />
+  <EmptyState
+    :icon="Lock"
+    :title="isHome ? tr`No clusters are visible to you` : tr`This page is for admins`"
+    :text="tr`Ask an administrator of this console.`"
+  />
 </template>

@@ -2,12 +2,11 @@
 /** Findings of a report of activity. Those in `also` name no cause. Each statement is shown once. */
 import { computed } from 'vue'
 import { ALSO_IN_PERIOD, type WordedFinding } from '#contract/activity-fields'
-import { useTranslation } from '../../composables'
+import { translate } from '../../ui/i18n'
 
 const props = withDefaults(defineProps<{ findings: readonly WordedFinding[]; also?: readonly WordedFinding[] }>(), {
   also: () => [],
 })
-const translate = useTranslation()
 const all = computed(() => [...props.findings, ...props.also])
 const isFirstWithStatement = (finding: WordedFinding): boolean =>
   finding.statement !== undefined && all.value.find(({ statement }) => statement === finding.statement) === finding

@@ -1,17 +1,16 @@
 <script setup lang="ts">
 /** What clients did during an incident or a run. It takes no space unless there is something to say. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { wordFinding } from '#contract/activity-fields'
 import { hasLeftBehind, relevantFindings, type ActivitySubject } from '#contract/activity-periods'
 import { useFormat, useTime } from '../../composables'
 import { REFRESH_MS, useActivityReport } from '../../composables/activity/useActivityReport'
 import { Badge, Panel } from '../../ui'
+import { tr } from '../../ui/i18n'
 import ActivityFindings from './ActivityFindings.vue'
 
 const props = defineProps<{ subjectAt: (nowMs: number) => ActivitySubject | null }>()
 defineEmits<{ leave: [] }>()
-const { t } = useI18n()
 const [format, time] = [useFormat(), useTime()]
 const nowMs = computed(() => REFRESH_MS * Math.ceil(time.knownUntilMs / REFRESH_MS))
 const subject = computed(() => props.subjectAt(nowMs.value))
@@ -30,10 +29,10 @@ const shown = computed(() => {
 </script>
 
 <template>
-  <Panel v-if="shown?.findings.length" :heading="t('activity.related')">
+  <Panel v-if="shown?.findings.length" :heading="tr`What clients did`">
     <template #tools>
-      <Badge v-if="shown.isLeftBehind" tone="risk">{{ t('activity.leftBehind') }}</Badge>
-      <RouterLink class="q-link" :to="shown.link" @click="$emit('leave')">{{ t('activity.open') }}</RouterLink>
+      <Badge v-if="shown.isLeftBehind" tone="risk">{{ tr`Not all followed` }}</Badge>
+      <RouterLink class="q-link" :to="shown.link" @click="$emit('leave')">{{ tr`Show in Health` }}</RouterLink>
     </template>
     <ActivityFindings :findings="shown.findings" />
   </Panel>

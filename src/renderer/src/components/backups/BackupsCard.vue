@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** The facts of a cluster's backups. What is wrong with them is among the findings. */
 import { computed, defineAsyncComponent, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { BACKUPS_TIMEOUT_MS, TOOL_NAMES } from '#contract/backups'
 import { useAccess, useClusters, useConsole, useFailureFormatter, useFormat, useRequest } from '../../composables'
 import { Badge, Button, FailureNotice, LoadingState, Panel } from '../../ui'
+import { tr } from '../../ui/i18n'
 import DeclaredBadge from '../config/DeclaredBadge.vue'
 import AddButton from '../editing/AddButton.vue'
 import FormDialog from '../editing/FormDialog.vue'
@@ -14,7 +14,6 @@ const ResourceDialog = defineAsyncComponent(() => import('../editing/ResourceDia
 /** It is loaded again whenever `shownWith` changes. */
 const props = defineProps<{ clusterId: string; shownWith?: unknown }>()
 const emit = defineEmits<{ changed: [] }>()
-const { t } = useI18n()
 const client = useConsole()
 const access = useAccess()
 const clusters = useClusters()
@@ -42,20 +41,22 @@ const reload = (): Promise<void> => load().then(() => emit('changed'))
 
 const note = computed(() => {
   const source = backups.value?.source
-  if (!source) return backups.value ? t('backups.noSource') : ''
-  return source.tool === 'job' ? t('backups.job') : [TOOL_NAMES[source.tool], source.stanza, source.host].join(' · ')
+  if (!source) return backups.value ? tr`No source is set, so backup alerts will not fire` : ''
+  return source.tool === 'job'
+    ? tr`A job that reports its backups`
+    : [TOOL_NAMES[source.tool], source.stanza, source.host].join(' · ')
 })
 const facts = computed(() => {
   const { newest, isOverdue, repositories = [], recoverableUntil: until, lastRestore } = backups.value ?? {}
   return [
-    { label: t('backups.newest'), fact: newest, isOverdue },
+    { label: tr`Newest backup`, fact: newest, isOverdue },
     ...repositories.map((each) => ({
-      label: t('backups.newestIn', { name: each.name }),
+      label: tr`Newest in ${each.name}`,
       fact: each.newest,
       isOverdue: each.isOverdue,
     })),
-    { label: t('backups.recoverable'), fact: until && { atMs: until.atMs, detail: until.position }, isOverdue: false },
-    { label: t('backups.restore'), fact: lastRestore, isOverdue: false },
+    { label: tr`Recoverable until`, fact: until && { atMs: until.atMs, detail: until.position }, isOverdue: false },
+    { label: tr`Last tested restore`, fact: lastRestore, isOverdue: false },
   ]
 })
 
@@ -67,7 +68,7 @@ const applies = (key: string): boolean =>
 </script>
 
 <template>
-  <Panel :heading="t('backups.title')" :note="note">
+  <Panel :heading="tr`Backups`" :note="note">
     <FailureNotice v-if="failure" :words="formatFailure(failure)" />
     <LoadingState v-else-if="!backups" :rows="3" />
     <template v-else>
@@ -75,15 +76,15 @@ const applies = (key: string): boolean =>
         <template v-for="{ label, fact, isOverdue } of facts" :key="label">
           <dt>{{ label }}</dt>
           <dd>
-            <Badge v-if="isOverdue" tone="risk">{{ t('backups.overdue') }}</Badge>
-            {{ fact ? format.dateTime(fact.atMs) : t('backups.none') }}
+            <Badge v-if="isOverdue" tone="risk">{{ tr`Overdue` }}</Badge>
+            {{ fact ? format.dateTime(fact.atMs) : tr.context('backups')`None known` }}
             <p v-if="fact?.detail" class="faint">{{ fact.detail }}</p>
           </dd>
         </template>
       </dl>
       <div v-if="cluster && cluster.site === undefined" class="q-row end actions">
         <Button v-if="backups.newest && access.can('operate', clusterId)" size="s" @press="isRecording = true">{{
-          t('backups.recordRestore')
+          tr`Record a restore test`
         }}</Button>
         <DeclaredBadge v-if="backups.source?.isDeclared" />
         <template v-else-if="access.can('admin', clusterId)">
@@ -91,14 +92,16 @@ const applies = (key: string): boolean =>
             v-if="backups.source"
             kind="backup-source"
             :entry="{ id: clusterId, name: note }"
-            :removal="t('backups.removal')"
+            :removal="
+              tr`Quorate will stop monitoring these backups, and no alert will fire when one is overdue. The backups are not deleted.`
+            "
             @changed="reload"
           />
-          <AddButton v-else v-slot="{ close }" :text="t('backups.setSource')">
+          <AddButton v-else v-slot="{ close }" :text="tr`Set source`">
             <ResourceDialog
               :id="clusterId"
               kind="backup-source"
-              :name="t('backups.setSource')"
+              :name="tr`Set source`"
               :preset="{ cluster: cluster.name, tool: backups.tools[0] ?? 'job' }"
               :applies="applies"
               @changed="reload"
@@ -110,9 +113,9 @@ const applies = (key: string): boolean =>
     </template>
     <FormDialog
       v-if="isRecording"
-      :title="t('backups.recordRestore')"
-      :description="t('backups.recordRestoreText')"
-      :action="t('backups.recordRestore')"
+      :title="tr`Record a restore test`"
+      :description="tr`Confirm that you have just restored a backup of this cluster, and checked its data.`"
+      :action="tr`Record a restore test`"
       :send="recordRestore"
       @done="reload"
       @close="isRecording = false"

@@ -1,13 +1,12 @@
 <script setup lang="ts">
 /** Names the Prometheus that fills a cluster's charts, or says why it does not. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useFailureFormatter } from '../../composables/failure/useFailureFormatter'
 import { failureTextWithDetail } from '../../composables/failure/messages'
 import { usePrometheusSources } from '../../composables/charts/prometheus-sources'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ clusterId: string }>()
-const { t } = useI18n()
 const formatFailure = useFailureFormatter()
 const sources = usePrometheusSources()
 const source = computed(() => sources.of(props.clusterId))
@@ -16,10 +15,10 @@ const failure = computed(() => sources.failures.get(props.clusterId))
 
 <template>
   <p v-if="failure" class="whose failed" role="status">
-    {{ t('prometheus.failed') }} {{ failureTextWithDetail(formatFailure(failure)) }}
+    {{ tr`Could not load data from Prometheus.` }} {{ failureTextWithDetail(formatFailure(failure)) }}
   </p>
   <p v-else-if="source" class="whose" :title="source.url">
-    {{ t('prometheus.shaded', { server: source.url.split('/')[2] }) }}
+    {{ tr`Shaded: data from Prometheus at ${source.url.split('/')[2] ?? ''}` }}
   </p>
 </template>
 

@@ -1,19 +1,18 @@
 <script setup lang="ts">
 /** The colour of each member. Pressing one highlights its lines. */
-import { useI18n } from 'vue-i18n'
+import { tr } from '../../ui/i18n'
 
 defineProps<{ members: readonly { id: string; name: string; colour: number; dashed: boolean }[] }>()
 const highlighted = defineModel<string | null>({ required: true })
-const { t } = useI18n()
 </script>
 
 <template>
-  <div class="member-legend" role="group" :aria-label="t('health.lines')">
+  <div class="member-legend" role="group" :aria-label="tr`Series`">
     <button
       v-for="{ id, name, colour, dashed } of members"
       :key="id"
       type="button"
-      :aria-label="t('health.lift', { name })"
+      :aria-label="tr`Highlight ${name}`"
       :aria-pressed="highlighted === id"
       @click="highlighted = highlighted === id ? null : id"
     >

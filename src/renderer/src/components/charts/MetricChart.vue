@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** One metric of the members over time, with its current value. The slot holds the title. */
 import { computed, defineAsyncComponent } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isUnknown } from '#core/observation'
 import { useTime } from '../../composables'
 import type { ChartMark } from '../../composables/charts/points'
@@ -10,6 +9,8 @@ import { unitOf } from '../../composables/metrics/rows'
 import { useMetricFormatter, type useMemberMetrics } from '../../composables/metrics/useMemberMetrics'
 import { useStable } from '../../composables/moments/useStable'
 import { useTerms } from '../../composables/state/useTerms'
+import { labelIn, locale, tr } from '../../ui/i18n'
+import { aggregateLabels } from './labels'
 
 type Metrics = ReturnType<typeof useMemberMetrics>
 const props = defineProps<{
@@ -20,7 +21,6 @@ const props = defineProps<{
 }>()
 /** Loaded lazily, so that a page does not wait for the chart library. */
 const TimeChart = defineAsyncComponent(() => import('./TimeChart.vue'))
-const { t, locale } = useI18n()
 const time = useTime()
 const { titleOf, textOf, reasonOf } = useMetricFormatter(props.clusterId)
 const formatValue = (value: number, isEstimate?: boolean): string => textOf(props.chart.row, value, isEstimate)
@@ -39,14 +39,12 @@ const current = useStable(() => {
     figure: text ?? formatValue(whole),
     note:
       row.whole === 'sum'
-        ? t(
-            row.metric === traffic.value && !own.value.traffic?.excludesPolls
-              ? 'health.withMonitoring'
-              : 'health.together',
-          )
+        ? row.metric === traffic.value && !own.value.traffic?.excludesPolls
+          ? tr`total, with monitoring`
+          : tr`total`
         : whole === 0
           ? ''
-          : t(`health.${row.whole}`, { name }),
+          : labelIn(aggregateLabels(name), row.whole),
     isHigh: cells.some(({ isHigh }) => isHigh),
   }
 })
@@ -54,7 +52,11 @@ const reason = computed(() => {
   const { whyNone, failure, isLoading } = props.metrics
   const why = whyNone(props.chart.row)
   return why === null
-    ? t(failure.value ? 'health.noHistory' : isLoading.value ? 'page.loading' : 'health.noPoints')
+    ? failure.value
+      ? tr`Could not load the history.`
+      : isLoading.value
+        ? tr`Loading…`
+        : tr`No data in this time range.`
     : reasonOf(props.chart.row, why)
 })
 </script>
@@ -86,7 +88,7 @@ const reason = computed(() => {
       :cuts-peaks="chart.row.percentile !== undefined"
       :unit="unitOf(chart.row)"
       :format-value="formatValue"
-      :no-value-text="t('page.noValue')"
+      :no-value-text="tr`not measured`"
       @seek="time.goTo"
     />
   </div>

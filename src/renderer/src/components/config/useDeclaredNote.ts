@@ -1,10 +1,12 @@
 import { computed, type ComputedRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useSystem } from '../../composables'
+import { tr } from '../../ui/i18n'
 
 /** The sentence that says where a declared thing can be changed. */
 export function useDeclaredNote(): ComputedRef<string> {
-  const { t } = useI18n()
   const system = useSystem()
-  return computed(() => t('declared.note', { file: system.status?.configFile ?? t('declared.unnamedFile') }))
+  return computed(
+    () =>
+      tr`Declared in ${system.status?.configFile ?? tr`the configuration file`}. To change it, edit that file and reload the server.`,
+  )
 }

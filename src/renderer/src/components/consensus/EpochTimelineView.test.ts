@@ -1,22 +1,9 @@
 import { mount } from '@vue/test-utils'
 import { describe, expect, it } from 'vitest'
-import { createI18n } from 'vue-i18n'
 import type { EpochTimeline } from '#core/observe/types'
 import EpochTimelineView from './EpochTimelineView.vue'
 import { lanesOf } from '../../composables/consensus/lanes'
 
-const i18n = createI18n({
-  legacy: false,
-  locale: 'en',
-  missingWarn: false,
-  fallbackWarn: false,
-  messages: {
-    en: {
-      consensus: { timeline: { reading: '{name} {role} {epoch}', nothing: '{name} silent' } },
-      drawing: { roles: { leader: 'leads', follower: 'follows' } },
-    },
-  },
-})
 const fence = { kind: 'raft-term' as const, value: 7n }
 const timeline: EpochTimeline = {
   spans: [
@@ -41,7 +28,6 @@ const show = () =>
       momentMs: null,
       pending: false,
     },
-    global: { plugins: [i18n] },
   })
 const read = (view: ReturnType<typeof show>): string => view.find('[role="slider"]').attributes('aria-valuetext') ?? ''
 
@@ -51,16 +37,16 @@ describe('the epoch timeline by keyboard', () => {
     const slider = view.find('[role="slider"]')
     await slider.trigger('keydown', { key: 'ArrowLeft' })
     expect(slider.attributes('aria-valuenow')).toBe('300')
-    expect(read(view)).toContain('n1 leads term 7')
+    expect(read(view)).toContain('n1: Leader, term 7')
     await slider.trigger('keydown', { key: 'ArrowLeft' })
     expect(slider.attributes('aria-valuenow')).toBe('200')
   })
   it('reads a gap as silence, not as the last role', async () => {
     const view = show()
     await view.find('[role="slider"]').trigger('keydown', { key: 'End' })
-    expect(read(view)).toContain('n1 silent')
+    expect(read(view)).toContain('n1: no data')
     await view.find('[role="slider"]').trigger('keydown', { key: 'ArrowDown' })
-    expect(read(view)).toContain('n2 follows term 7')
+    expect(read(view)).toContain('n2: Follower, term 7')
   })
   it('goes to the moment with Enter', async () => {
     const view = show()

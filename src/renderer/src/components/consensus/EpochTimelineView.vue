@@ -4,7 +4,7 @@
  * gaps.
  */
 import { computed, ref, useId, useTemplateRef } from 'vue'
-import { useI18n } from 'vue-i18n'
+import { ROLE_LABELS } from '#contract/field-labels'
 import { axisText, clockText, tickStepMs, timeTicks } from '../../composables/charts/axis'
 import { contains } from '../../composables/charts/range'
 import { usePeriodSelection } from '../../composables/charts/usePeriodSelection'
@@ -23,6 +23,9 @@ import {
   type TimeRange,
 } from '../../composables/consensus/lanes'
 import { namesWidthPx } from '../../composables/format/names'
+import { PLACE_LABELS } from '../../composables/labels/members'
+import { labelIn, locale, tr } from '../../ui/i18n'
+import { CONSENSUS_KIND_LABELS, consensusMarkLabels } from './labels'
 
 const props = defineProps<{
   lanes: readonly Lane[]
@@ -42,7 +45,6 @@ const props = defineProps<{
   route?: ReplicationRoute | undefined
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
-const { t, locale } = useI18n()
 const formatMessage = useMessageFormatter()
 
 const LANE = 40
@@ -126,17 +128,17 @@ function epochLabel(measuredEpoch: Measured<Epoch>): string {
 }
 function describe(lane: Lane, atMs: number): string {
   const span = spanAt(lane, atMs)
-  if (!span) return t(`consensus.timeline.${isReplayed(atMs) ? 'nothing' : 'zoomIn'}`, { name: lane.name })
+  if (!span) return isReplayed(atMs) ? tr`${lane.name}: no data` : tr`${lane.name}: zoom in to see its role`
   const epoch = epochText(span.fence)
   const kind = spanKindOf(span)
   const hasRouteRole = props.route !== undefined && kind !== 'candidate' && span.role !== 'witness'
   const role =
     kind === 'stopped' || kind === 'unreachable' || kind === 'unknown' || isUnknown(span.role)
-      ? t(`consensus.kinds.${kind}`)
-      : t(hasRouteRole ? `route.${props.route}.roles.${kind}` : `drawing.roles.${span.role}`)
-  return epoch === null
-    ? `${lane.name}: ${role}`
-    : t('consensus.timeline.reading', { name: lane.name, role, epoch: epochLabel(span.fence) })
+      ? labelIn(CONSENSUS_KIND_LABELS, kind)
+      : hasRouteRole
+        ? labelIn(PLACE_LABELS[props.route], kind)
+        : labelIn(ROLE_LABELS, span.role)
+  return epoch === null ? `${lane.name}: ${role}` : tr`${lane.name}: ${role}, ${epochLabel(span.fence)}`
 }
 const readings = computed(() =>
   cursorMs.value === null ? [] : props.lanes.map((lane) => describe(lane, cursorMs.value ?? 0)),
@@ -195,7 +197,9 @@ function onKey(event: KeyboardEvent): void {
       width="100%"
       role="slider"
       tabindex="0"
-      :aria-label="t('consensus.timeline.label')"
+      :aria-label="
+        tr`Epoch timeline. Use the left and right arrow keys to move between changes, up and down to move between members, and Enter to go to that moment.`
+      "
       :aria-valuemin="range.fromMs"
       :aria-valuemax="range.toMs"
       :aria-valuenow="cursorMs ?? momentMs ?? range.toMs"
@@ -338,11 +342,11 @@ function onKey(event: KeyboardEvent): void {
         <b>{{ clockText(cursorMs, locale, spanMs) }}</b
         ><span v-for="reading of readings" :key="reading">{{ reading }}</span>
         <em v-for="mark of nearCursor" :key="`${mark.kind}${mark.atMs}${mark.nodeId}`">{{
-          t(`consensus.marks.${mark.kind}`, { name: mark.name, epoch: epochLabel(mark.fence) })
+          labelIn(consensusMarkLabels({ name: mark.name, epoch: epochLabel(mark.fence) }), mark.kind)
         }}</em>
         <em v-for="{ atMs, text } of otherElections.filter(isNearCursor)" :key="atMs">{{ text }}</em>
       </template>
-      <span v-else-if="!stacked" class="hint">{{ t('consensus.timeline.hint') }}</span>
+      <span v-else-if="!stacked" class="hint">{{ tr`Click to go to a time, or drag to select a period.` }}</span>
     </p>
   </div>
 </template>

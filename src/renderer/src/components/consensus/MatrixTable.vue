@@ -4,15 +4,17 @@
  * source and age.
  */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
+import { epochLabels } from '#contract/field-labels'
 import type { DisagreementMatrix, MatrixCell, MatrixColumn, TopologyNode } from '#core/observe/types'
 import type { Epoch, ReplicationRoute } from '#core/observation'
 import { parseEpochNumber } from '../../composables/epoch/epoch'
 import ReportedValue from '../../ui/ReportedValue.vue'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import EpochChip from '../../ui/EpochChip.vue'
-import { spanText, useUiMessages } from '../../ui/messages'
+import { labelIn, locale, tr } from '../../ui/i18n'
+import { spanText } from '../../ui/span'
 import { numberFormat } from '../../ui/intl'
+import { MATRIX_COLUMN_LABELS, ROUTE_FIRST_LABELS } from './labels'
 
 const props = defineProps<{
   matrix: DisagreementMatrix
@@ -25,21 +27,19 @@ const props = defineProps<{
   hasPrimary?: boolean
   route?: ReplicationRoute | undefined
 }>()
-const { t, locale } = useI18n()
-const uiMessages = useUiMessages()
 const NUMERIC_COLUMNS: readonly MatrixColumn[] = ['last', 'committed', 'applied']
 
 function headingOf(column: MatrixColumn): string {
-  if (props.route && column === 'leader') return t(`route.${props.route}.first`)
-  if (props.hasPrimary && column === 'leader') return t('drawing.roles.primary')
-  if (props.fenceKind && column === 'fence') return t(`drawing.epochs.${props.fenceKind}`, { value: '' }).trim()
-  return t(props.route && column === 'fence' ? 'route.configuration' : `consensus.matrix.columns.${column}`)
+  if (props.route && column === 'leader') return labelIn(ROUTE_FIRST_LABELS, props.route)
+  if (props.hasPrimary && column === 'leader') return tr.context('drawing')`Primary`
+  if (props.fenceKind && column === 'fence') return labelIn(epochLabels(''), props.fenceKind).trim()
+  return props.route && column === 'fence' ? tr`Configuration` : labelIn(MATRIX_COLUMN_LABELS, column)
 }
 function textOf(cell: MatrixCell): string {
   if (!('value' in cell.claim)) return '–'
   const { value } = cell.claim
-  if (cell.column === 'age') return spanText(Math.max(0, props.nowMs - Number(value)), uiMessages.value.units)
-  if (cell.column === 'leader' && value === props.noLeader) return t('consensus.matrix.noLeader')
+  if (cell.column === 'age') return spanText(Math.max(0, props.nowMs - Number(value)))
+  if (cell.column === 'leader' && value === props.noLeader) return tr`none`
   if (NUMERIC_COLUMNS.includes(cell.column) && /^\d+$/.test(value))
     return numberFormat(locale.value).format(BigInt(value))
   return value
@@ -47,7 +47,7 @@ function textOf(cell: MatrixCell): string {
 const epochOf = (cell: MatrixCell): bigint | null =>
   cell.column === 'fence' && 'value' in cell.claim ? parseEpochNumber(cell.claim.value) : null
 const epochLabel = (cell: MatrixCell): string =>
-  props.fenceKind === undefined ? textOf(cell) : t(`drawing.epochs.${props.fenceKind}`, { value: textOf(cell) })
+  props.fenceKind === undefined ? textOf(cell) : labelIn(epochLabels(textOf(cell)), props.fenceKind)
 const isByzantine = (nodeId: string): boolean =>
   props.members?.some(({ id, isProvenByzantine }) => id === nodeId && isProvenByzantine) === true
 const differing = computed(() =>
@@ -61,16 +61,12 @@ const differing = computed(() =>
   <div class="scroll">
     <table class="matrix">
       <caption class="visually-hidden">
-        {{ t('consensus.matrix.caption') }}
-        {{
-          differing.length
-            ? t('consensus.matrix.differing', { where: differing.join('; ') })
-            : t('consensus.matrix.agree')
-        }}
+        {{ tr`What each member reports.` }}
+        {{ differing.length ? tr`Differences: ${differing.join('; ')}.` : tr`All responding members agree.` }}
       </caption>
       <thead>
         <tr>
-          <th scope="col">{{ t('consensus.matrix.who') }}</th>
+          <th scope="col">{{ tr`Reported by` }}</th>
           <th
             v-for="column of matrix.columns"
             :key="column"
@@ -88,7 +84,7 @@ const differing = computed(() =>
             <span v-if="isByzantine(row.nodeId)" class="byzantine"
               ><svg width="14" height="14" viewBox="-30 -30 60 60" aria-hidden="true">
                 <GlyphShape glyph="byzantine" /></svg
-              >{{ t('drawing.roles.byzantine') }}</span
+              >{{ tr`Proven Byzantine` }}</span
             >
           </th>
           <td
@@ -98,20 +94,8 @@ const differing = computed(() =>
             :data-cell="`${row.nodeId}/${cell.column}`"
           >
             <span class="cell">
-              <span
-                v-if="cell.verdict === 'differs'"
-                class="sign"
-                role="img"
-                :aria-label="t('consensus.matrix.verdicts.differs')"
-                >≠</span
-              >
-              <span
-                v-else-if="cell.verdict === 'behind'"
-                class="sign"
-                role="img"
-                :aria-label="t('consensus.matrix.verdicts.behind')"
-                >◂</span
-              >
+              <span v-if="cell.verdict === 'differs'" class="sign" role="img" :aria-label="tr`differs`">≠</span>
+              <span v-else-if="cell.verdict === 'behind'" class="sign" role="img" :aria-label="tr`behind`">◂</span>
               <ReportedValue :claim="cell.claim" :by-name="row.name" :now-ms="nowMs" :text="textOf(cell)">
                 <EpochChip
                   v-if="epochOf(cell) !== null"

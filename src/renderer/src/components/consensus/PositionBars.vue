@@ -1,15 +1,15 @@
 <script setup lang="ts">
 /** Log positions of each member on a common scale: first, applied, committed, persisted and last. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isUnknown, positionLabel, type Measured, type Position } from '#core/observation'
 import type { TopologyNode } from '#core/observe'
 import { faultTextOf } from '../../composables/drawing/drawing'
 import { namesWidthPx } from '../../composables/format/names'
 import { logEndOf, type PositionBar, type PositionScale } from '../../composables/consensus/positions'
+import { labelIn, locale, tr } from '../../ui/i18n'
+import { CONSENSUS_POSITION_LABELS, POSITION_UNIT_LABELS } from './labels'
 
 const props = defineProps<{ scale: PositionScale; hasPrimary?: boolean; nodes?: readonly TopologyNode[] | undefined }>()
-const { t, locale } = useI18n()
 const number = computed(() => new Intl.NumberFormat(locale.value))
 const formatNumber = (value: bigint): string => number.value.format(value)
 const formatOffset = (value: bigint): string =>
@@ -20,20 +20,20 @@ const percent = (share: number | null): string => `${(share ?? 0) * 100}%`
 const FIELDS = ['firstAvailable', 'applied', 'committed', 'persisted', 'last'] as const
 
 function describe(bar: PositionBar): string {
-  const parts = FIELDS.map((field) => `${t(`consensus.positions.${field}`)} ${formatPosition(bar.positions[field])}`)
+  const parts = FIELDS.map(
+    (field) => `${labelIn(CONSENSUS_POSITION_LABELS, field)} ${formatPosition(bar.positions[field])}`,
+  )
   return `${bar.name}: ${parts.join(', ')}`
 }
-const faults = computed(() => new Map(props.nodes?.map((node) => [node.id, faultTextOf(node, t)])))
+const faults = computed(() => new Map(props.nodes?.map((node) => [node.id, faultTextOf(node)])))
 function missingText(bar: PositionBar): string {
   const fault = faults.value.get(bar.nodeId)
   if (fault !== undefined) return fault
-  if (bar.foreignLineage) return t('consensus.positions.foreign')
-  if (bar.missing === null) return t('consensus.positions.silent')
+  if (bar.foreignLineage) return tr`on a different log`
+  if (bar.missing === null) return tr`not reported`
   return bar.missing === 0n
-    ? t('consensus.positions.level')
-    : t('consensus.positions.missing', {
-        count: `${formatNumber(bar.missing)}${props.scale.unit === 'bytes' ? ' B' : ''}`,
-      })
+    ? tr`up to date`
+    : tr`${`${formatNumber(bar.missing)}${props.scale.unit === 'bytes' ? ' B' : ''}`} behind`
 }
 </script>
 
@@ -43,11 +43,11 @@ function missingText(bar: PositionBar): string {
     :style="{ '--names': `${Math.max(96, namesWidthPx(scale.bars.map(({ name }) => name)) + 12)}px` }"
   >
     <ul class="legend" aria-hidden="true">
-      <li><i class="applied" />{{ t('consensus.positions.applied') }}</li>
-      <li><i class="committed" />{{ t('consensus.positions.committed') }}</li>
-      <li><i class="uncommitted" />{{ t('consensus.positions.uncommitted') }}</li>
-      <li><i class="durable" />{{ t('consensus.positions.persisted') }}</li>
-      <li v-if="!hasPrimary"><i class="compacted" />{{ t('consensus.positions.compacted') }}</li>
+      <li><i class="applied" />{{ tr`applied` }}</li>
+      <li><i class="committed" />{{ tr`committed` }}</li>
+      <li><i class="uncommitted" />{{ tr`uncommitted` }}</li>
+      <li><i class="durable" />{{ tr`persisted` }}</li>
+      <li v-if="!hasPrimary"><i class="compacted" />{{ tr`compacted` }}</li>
     </ul>
     <div
       v-for="bar of scale.bars"
@@ -101,7 +101,7 @@ function missingText(bar: PositionBar): string {
       >
     </div>
     <p class="scale" aria-hidden="true">
-      <span>{{ formatOffset(scale.from) }}</span><span>{{ t(`consensus.positions.${scale.unit}`) }}</span
+      <span>{{ formatOffset(scale.from) }}</span><span>{{ labelIn(POSITION_UNIT_LABELS, scale.unit) }}</span
       ><span>{{ formatOffset(scale.to) }}</span>
     </p>
   </div>

@@ -1,22 +1,22 @@
 <script setup lang="ts">
 /** Opens the system's file picker. A browser has none for the console's machine, so it shows nothing. */
-import { useI18n } from 'vue-i18n'
 import { desktopApi } from '../../bridge'
 import { useToasts } from '../../composables'
 import { Button } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ saves?: boolean }>()
 const emit = defineEmits<{ choose: [path: string] }>()
-const [{ t }, toasts, desktop] = [useI18n(), useToasts(), desktopApi()]
+const [toasts, desktop] = [useToasts(), desktopApi()]
 async function browse(): Promise<void> {
-  const chosen = await desktop?.choosePath(t('resources.chooseFile'), props.saves ? 'save' : 'open')
-  if (chosen?.ok === false) toasts.fail(t('resources.chooseFile'), chosen.error)
+  const chosen = await desktop?.choosePath(tr`Choose a file`, props.saves ? 'save' : 'open')
+  if (chosen?.ok === false) toasts.fail(tr`Choose a file`, chosen.error)
   else if (chosen?.value) emit('choose', chosen.value)
 }
 </script>
 
 <template>
-  <Button v-if="desktop" class="browse" @press="browse"><slot>{{ t('resources.browse') }}</slot></Button>
+  <Button v-if="desktop" class="browse" @press="browse"><slot>{{ tr`Browse…` }}</slot></Button>
 </template>
 
 <style scoped>

@@ -1,12 +1,17 @@
 <script setup lang="ts">
 /** The control for a field that has no fields of its own. */
 import { computed, inject } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { fullNameOf } from '#contract/sites'
-import { present } from '#core/base'
+import { present, t } from '#core/base'
 import { useClusters } from '../../composables'
 import { toDateTimeInput } from '../../composables/format/date-input'
+import { RECEIVER_KIND_LABELS, RECEIVER_SEVERITY_LABELS } from '../../composables/labels/incidents'
+import { MODE_LABELS } from '../../composables/labels/operations'
+import { ROUTE_ROLE_LABELS } from '../../composables/labels/routes'
+import { LANGUAGE_LABELS } from '../../composables/labels/languages'
+import { ACCESS_ROLE_LABELS } from '../../composables/labels/settings'
 import { Button, Checkbox, Field, Select, DateTimeInput, TextInput } from '../../ui'
+import { findLabel, tr, type Labels } from '../../ui/i18n'
 import BrowseButton from './BrowseButton.vue'
 import { defaultOf, savedTextOf, wasOn, type FormField } from './form'
 import { FORM, LAYOUTS } from './layout'
@@ -16,34 +21,31 @@ const PEM_KEYS = ['ca', 'cert', 'key']
 const TIME_KEYS = ['expires']
 const LONG_KEYS = ['address', 'addressMap', 'url', 'command', ...PEM_KEYS]
 /** By key, where the catalogue has the texts of its values. */
-const VALUE_TEXTS: Readonly<Record<string, readonly string[]>> = {
-  role: ['access.roles'],
-  kind: ['receivers.kinds', 'receivers.products'],
-  severity: ['receivers.severities'],
-  to: ['routes.roles'],
-  mode: ['operations.modes'],
-  tool: ['resources.values.products', 'backups'],
-  language: ['resources.values.languages'],
+const VALUE_LABELS: Readonly<Record<string, Labels>> = {
+  role: ACCESS_ROLE_LABELS,
+  kind: RECEIVER_KIND_LABELS,
+  severity: RECEIVER_SEVERITY_LABELS,
+  to: ROUTE_ROLE_LABELS,
+  mode: MODE_LABELS,
+  tool: { pgbackrest: 'pgBackRest', barman: 'Barman', job: t`A job that reports its backups` },
+  language: LANGUAGE_LABELS,
+  action: { allow: t`Allow`, deny: t`Deny` },
+  onFailure: { stop: t`Stop the operation`, continue: t`Continue the operation` },
+  verify: { full: t`Issuer and name`, ca: t`Issuer only`, none: t.context('resources')`None` },
 }
 
 const text = defineModel<string>('text', { required: true })
 const isOn = defineModel<boolean>('on', { required: true })
 const file = defineModel<string | undefined>('file')
 const props = defineProps<{ field: FormField; label: string; hint?: string; isNested?: boolean }>()
-const [i18n, clusters] = [useI18n(), useClusters()]
-const { t } = i18n
+const clusters = useClusters()
 const { kind, mistakes } = present(inject(FORM), 'the form')
 const error = computed(() => mistakes.value.get(props.field.id))
 /** The name of a record's entry says nothing about its value. */
 const key = computed(() => (props.field.isRow ? '' : props.field.key))
 
 const linesOf = (lines: string): string[] => lines.split('\n').filter(Boolean)
-function textOf(value: string): string {
-  const path = (VALUE_TEXTS[key.value] ?? [`resources.values.${key.value}`])
-    .map((each) => `${each}.${value}`)
-    .find((each) => i18n.te(each))
-  return path === undefined ? value : t(path)
-}
+const textOf = (value: string): string => findLabel(VALUE_LABELS[key.value], value) ?? value
 const choices = computed(() => {
   const { schema } = props.field
   const known = CLUSTER_KEYS.includes(key.value)
@@ -58,9 +60,7 @@ const choices = computed(() => {
 })
 const unset = computed(() => {
   const usual = choices.value?.find(({ value }) => value === defaultOf(props.field.schema))
-  return props.field.isRequired
-    ? []
-    : [{ value: '', text: usual ? t('resources.byDefault', { value: usual.text }) : t('resources.notSet') }]
+  return props.field.isRequired ? [] : [{ value: '', text: usual ? tr`Default (${usual.text})` : tr`Not set` }]
 })
 function choose(value: string, isChosen: boolean): void {
   text.value = [...linesOf(text.value).filter((each) => each !== value), ...(isChosen ? [value] : [])].join('\n')
@@ -77,21 +77,23 @@ const isHidden = computed(
   () => props.field.source !== undefined || (props.field.shape === 'secret' && wasOn(props.field)),
 )
 const placeholder = computed(() => {
-  if (isHidden.value) return t(isOn.value ? 'resources.stored' : 'resources.removed')
+  if (isHidden.value) return isOn.value ? tr`A value is stored. Type to replace it.` : tr`Will be removed when you save`
   return /^\d.*/.exec(defaultOf(props.field.schema) ?? '')?.[0]
 })
 const note = computed(() => {
   const { source, isReadOnly, marks, shape } = props.field
-  if (file.value && text.value === '') return t('resources.fromFile', { name: file.value })
+  if (file.value && text.value === '') return tr`Read from the file ${file.value}.`
   if (source)
-    return t(source.key.endsWith('File') ? 'resources.fromFile' : 'resources.fromVariable', { name: source.name })
+    return source.key.endsWith('File')
+      ? tr`Read from the file ${source.name}.`
+      : tr`Read from the variable ${source.name}.`
   if (isReadOnly)
     return marks.includes('local')
-      ? t('resources.onlyLocal')
+      ? tr`Change this setting in a terminal on the console’s machine.`
       : marks.includes('address')
-        ? t('resources.onlyAdmin')
+        ? tr`Only an admin of all clusters can change this setting.`
         : undefined
-  return props.hint ?? (shape === 'lines' && !choices.value ? t('resources.lines') : undefined)
+  return props.hint ?? (shape === 'lines' && !choices.value ? tr`One per line.` : undefined)
 })
 const isPath = computed(() => !props.field.isReadOnly && /File$|^(command|sshConfig|kubeconfig)$/.test(key.value))
 const takesFile = computed(
@@ -139,16 +141,14 @@ const rows = computed(() => {
         :disabled="field.isReadOnly"
       />
       <BrowseButton v-if="isPath" @choose="setPath" />
-      <BrowseButton v-else-if="takesFile" :disabled="text !== ''" @choose="file = $event">{{
-        t('resources.useFile')
-      }}</BrowseButton>
+      <BrowseButton v-else-if="takesFile" :disabled="text !== ''" @choose="file = $event">{{ tr`File…` }}</BrowseButton>
       <Button
         v-if="isHidden && !field.isReadOnly && !field.isRow && !['url', 'value'].includes(key)"
         variant="quiet"
         :disabled="text !== ''"
-        :aria-label="`${t(isOn ? 'resources.remove' : 'resources.keep')}: ${label}`"
+        :aria-label="`${isOn ? tr`Remove` : tr`Keep`}: ${label}`"
         @press="isOn = !isOn"
-        >{{ t(isOn ? 'resources.remove' : 'resources.keep') }}</Button
+        >{{ isOn ? tr`Remove` : tr`Keep` }}</Button
       >
     </div>
   </Field>

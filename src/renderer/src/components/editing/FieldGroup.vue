@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** The fields of a mapping: the main ones and those that are set, then the rest, folded. */
 import { computed, inject, nextTick, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Plus, Trash2 } from 'lucide-vue-next'
 import { present } from '#core/base'
 import { Button, Checkbox, Field, IconButton, TextInput } from '../../ui'
+import { tr } from '../../ui/i18n'
 import { patchOf } from './changes'
 import FieldControl from './FieldControl.vue'
 import { defaultOf, pathsOf, rowOf, savedTextOf, type FormField } from './form'
@@ -14,7 +14,6 @@ import { FORM, LAYOUTS } from './layout'
 const UNFOLDED_MAX = 4
 
 const props = defineProps<{ fields: readonly FormField[]; parent: string }>()
-const { t } = useI18n()
 const { kind, maySet, mistakes, labelOf, textOf } = present(inject(FORM), 'the form')
 
 const isSet = (field: FormField): boolean =>
@@ -50,7 +49,7 @@ function setRows(field: FormField, rows: FormField[], { currentTarget }: Event):
       :open="tag === 'details' ? isOpen : undefined"
       @toggle="isOpen = $event.target.open"
     >
-      <summary v-if="tag === 'details'">{{ t('resources.more') }}</summary>
+      <summary v-if="tag === 'details'">{{ tr`More options` }}</summary>
       <div class="fields">
         <template v-for="field of part" :key="field.id">
           <FieldControl
@@ -107,7 +106,7 @@ function setRows(field: FormField, rows: FormField[], { currentTarget }: Event):
                 </div>
                 <IconButton
                   v-if="!field.isReadOnly"
-                  :label="`${t('resources.remove')}: ${row.key || `${labelOf(field, parent)} ${index + 1}`}`"
+                  :label="`${tr`Remove`}: ${row.key || `${labelOf(field, parent)} ${index + 1}`}`"
                   @press="setRows(field, field.children.toSpliced(index, 1), $event)"
                   ><Trash2 :size="14" aria-hidden="true"
                 /></IconButton>
@@ -116,10 +115,10 @@ function setRows(field: FormField, rows: FormField[], { currentTarget }: Event):
                 v-if="!field.isReadOnly"
                 class="add"
                 size="s"
-                :aria-label="`${t('resources.add')}: ${labelOf(field, parent)}`"
+                :aria-label="`${tr`Add`}: ${labelOf(field, parent)}`"
                 @press="setRows(field, [...field.children, rowOf(field, maySet)], $event)"
               >
-                <template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('resources.add') }}
+                <template #icon><Plus :size="14" aria-hidden="true" /></template>{{ tr`Add` }}
               </Button>
             </template>
           </fieldset>

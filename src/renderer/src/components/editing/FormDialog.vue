@@ -5,10 +5,10 @@
  * slot `failure` renders nothing, the usual notice shows.
  */
 import { useId } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { ok, type Result } from '#core/base'
 import { useFailureFormatter, useRequest } from '../../composables'
 import { Button, Dialog, FailureNotice } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 /** Null keeps the form open without a failure, as when a field shows its own mistake. */
 type Outcome = Result<unknown> | null
@@ -25,7 +25,6 @@ const props = defineProps<{
   danger?: boolean
 }>()
 const emit = defineEmits<{ done: []; close: [] }>()
-const { t } = useI18n()
 const formatFailure = useFailureFormatter()
 const formId = useId()
 
@@ -54,7 +53,7 @@ function submit(): void {
         <slot v-if="failure" name="failure" :failure="failure"><FailureNotice :words="formatFailure(failure)" /></slot>
         <slot name="notices" :run="run" />
       </div>
-      <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>
+      <Button @press="emit('close')">{{ tr`Cancel` }}</Button>
       <slot name="buttons" :run="run" />
       <Button type="submit" :form="formId" :variant="danger ? 'danger' : 'primary'" :disabled="disabled" :busy="busy">{{
         action

@@ -1,11 +1,12 @@
 <script setup lang="ts">
 /** Edit, Disable or Enable, and Remove. Each is refused if the entry has changed since the user saw it. */
 import { computed, defineAsyncComponent, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Trash2 } from 'lucide-vue-next'
 import { CHANGE_TIMEOUT_MS } from '#contract/resources'
 import { useConsole, useRequest, useToasts } from '../../composables'
 import { Button, ConfirmDialog, IconButton } from '../../ui'
+import { findLabel, labelIn, tr } from '../../ui/i18n'
+import { RESOURCE_ACTION_LABELS, RESOURCE_DISABLE_TEXTS, resourceTitles } from './labels'
 import { LAYOUTS } from './layout'
 import { useRevision } from './useRevision'
 
@@ -22,16 +23,16 @@ const props = defineProps<{
   variant?: 'quiet'
 }>()
 const emit = defineEmits<{ changed: [] }>()
-const [{ t }, toasts, client] = [useI18n(), useToasts(), useConsole()]
+const [toasts, client] = [useToasts(), useConsole()]
 const id = computed(() => props.entry.id ?? props.entry.name)
 const { revision, refresh } = useRevision(
   props.kind,
   () => id.value,
   () => props.entry,
 )
-const [isEditing, asked] = [ref(false), ref<Action | null>(null)]
+const [isEditing, asked] = [ref(false), ref<'remove' | 'disable' | null>(null)]
 const toggle = computed(() => (props.entry.enabled === false ? 'enable' : 'disable'))
-const labelOf = (action: Action | 'edit'): string => `${t(`resources.${action}`)}: ${props.entry.name}`
+const labelOf = (action: Action | 'edit'): string => `${labelIn(RESOURCE_ACTION_LABELS, action)}: ${props.entry.name}`
 
 /** As of the click, since the entry may change behind a confirmation. */
 let seen: ReturnType<typeof revision>
@@ -65,7 +66,7 @@ function start(action: Action): void {
 
 <template>
   <Button v-if="!hasEditor" size="s" :variant="variant" :aria-label="labelOf('edit')" @press="isEditing = true">{{
-    t('resources.edit')
+    tr`Edit`
   }}</Button>
   <Button
     v-if="!LAYOUTS[kind]?.isAlwaysEnabled"
@@ -74,7 +75,7 @@ function start(action: Action): void {
     :busy="busy"
     :aria-label="labelOf(toggle)"
     @press="start(toggle)"
-    >{{ t(`resources.${toggle}`) }}</Button
+    >{{ labelIn(RESOURCE_ACTION_LABELS, toggle) }}</Button
   >
   <IconButton v-if="removal" size="s" :label="labelOf('remove')" @press="start('remove')"
     ><Trash2 :size="14" aria-hidden="true"
@@ -90,9 +91,9 @@ function start(action: Action): void {
   <ConfirmDialog
     v-if="asked"
     open
-    :title="t(`resources.${asked}Title`, { name: entry.name })"
-    :description="(asked === 'remove' && removal) || t(`resources.disableText.${kind}`)"
-    :confirm="t(`resources.${asked}`)"
+    :title="labelIn(resourceTitles(entry.name), asked)"
+    :description="(asked === 'remove' && removal) || (findLabel(RESOURCE_DISABLE_TEXTS, kind) ?? '')"
+    :confirm="labelIn(RESOURCE_ACTION_LABELS, asked)"
     @confirm="apply(asked)"
     @update:open="asked = null"
   />

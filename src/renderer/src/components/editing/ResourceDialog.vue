@@ -1,12 +1,13 @@
 <script setup lang="ts">
 /** Edits one entry of any kind. With `preset` it adds one, and `name` names that action. */
 import { computed, nextTick, provide, useTemplateRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { stemOf, type Spec } from '#contract/resources'
 import { ok } from '#core/base'
 import { failureText, useFailureFormatter } from '../../composables'
 import { useSiteFailure } from '../../composables/sites/useSiteFailure'
 import { Button, FailureNotice, LoadingState, Notice } from '../../ui'
+import { findLabel, locale, tr } from '../../ui/i18n'
+import { FIELD_HINTS, FIELD_LABELS } from './field-labels'
 import FieldGroup from './FieldGroup.vue'
 import FormDialog from './FormDialog.vue'
 import type { FormField } from './form'
@@ -21,9 +22,7 @@ const props = defineProps<{
   applies?: (key: string) => boolean
 }>()
 const emit = defineEmits<{ close: []; changed: [] }>()
-const i18n = useI18n()
 const describe = props.kind === 'site' ? useSiteFailure() : useFailureFormatter()
-const { t } = i18n
 const { item, form, failure, mistakes, overridden, maySet, load, save, askForSecrets } = useResource(
   props.kind,
   () => props.id,
@@ -31,16 +30,14 @@ const { item, form, failure, mistakes, overridden, maySet, load, save, askForSec
   props.preset,
 )
 
-function textOf(section: string, parent: string, key: string): string | undefined {
-  const path = [parent, props.kind, 'any']
-    .map((scope) => `resources.${section}.${scope}.${key}`)
-    .find((each) => i18n.te(each))
-  return path && t(path)
+function textOf(section: 'labels' | 'hints', parent: string, key: string): string | undefined {
+  const tables = section === 'labels' ? FIELD_LABELS : FIELD_HINTS
+  return [parent, props.kind, 'any'].map((scope) => findLabel(tables[scope], key)).find(Boolean)
 }
 function labelOf({ key }: FormField, parent = ''): string {
   const label = textOf('labels', parent, stemOf(key))
   if (label === undefined || key === stemOf(key)) return label ?? key
-  return t(key.endsWith('File') ? 'resources.asFile' : 'resources.asVariable', { label })
+  return key.endsWith('File') ? tr`${label} (file)` : tr`${label} (variable)`
 }
 provide(FORM, { kind: props.kind, maySet, mistakes, textOf, labelOf })
 
@@ -48,7 +45,7 @@ provide(FORM, { kind: props.kind, maySet, mistakes, textOf, labelOf })
 const words = computed(() => {
   if (failure.value === null) return null
   const [described, { message, hint = '', localized }] = [describe(failure.value), failure.value]
-  return i18n.locale.value === 'en' || localized?.message
+  return locale.value === 'en' || localized?.message
     ? described
     : { ...described, detail: failureText({ text: message, hint }) }
 })
@@ -78,40 +75,48 @@ async function send(consent?: Consent) {
 <template>
   <FormDialog
     :width-px="600"
-    :title="preset ? name : t('resources.title', { name })"
-    :action="preset ? name : t('resources.save')"
+    :title="preset ? name : tr`Edit ${name}`"
+    :action="preset ? name : tr`Save`"
     :disabled="!form"
     :send="() => send()"
     @done="emit('changed')"
     @close="emit('close')"
   >
-    <Notice v-if="item?.unsavedSecrets" severity="warning" :title="t('resources.unsaved')" />
+    <Notice
+      v-if="item?.unsavedSecrets"
+      severity="warning"
+      :title="tr`The console has no secret store. After each restart, enter the secrets again.`"
+    />
     <div v-if="form" ref="fields">
       <FieldGroup :key="form.id" :fields="form.children" parent="" />
     </div>
     <LoadingState v-else-if="!failure" />
     <template v-if="failure || overridden" #notices="{ run }">
       <div ref="notices" class="notices" tabindex="-1">
-        <Notice v-if="failure?.code === 'stale'" severity="warning" :title="t('resources.stale.title')">
-          {{ t('resources.stale.text') }}
-          <template #detail><Button size="s" @press="guide(load())">{{ t('resources.stale.load') }}</Button></template>
+        <Notice
+          v-if="failure?.code === 'stale'"
+          severity="warning"
+          :title="tr`This item has changed since you opened it.`"
+        >
+          {{ tr`Nothing was saved. Your input has been preserved.` }}
+          <template #detail><Button size="s" @press="guide(load())">{{ tr`Load the newer version` }}</Button></template>
         </Notice>
         <Notice
           v-else-if="failure?.code === 'secrets-would-move'"
           severity="warning"
-          :title="t('resources.secrets.title')"
+          :title="tr`Use the stored secrets for the changed connection?`"
         >
-          {{ t('resources.secrets.text') }}
+          {{ tr`The secrets will be sent over the new connection. Nothing is saved yet.` }}
           <template #detail>
-            <Button size="s" @press="guide(askForSecrets())">{{ t('resources.secrets.enter') }}</Button>
-            <Button size="s" @press="run(() => send({ keepSecrets: true }))">{{ t('resources.secrets.keep') }}</Button>
+            <Button size="s" @press="guide(askForSecrets())">{{ tr`Enter them again` }}</Button>
+            <Button size="s" @press="run(() => send({ keepSecrets: true }))">{{ tr`Keep them and save` }}</Button>
           </template>
         </Notice>
         <Notice v-else-if="failure?.form?.needsConsent === 'sameCluster'" severity="warning" :title="words?.text">
-          {{ t('resources.sameCluster.text') }}
+          {{ tr`The cluster’s history and settings would carry over to the new address.` }}
           <template #detail
             ><Button size="s" @press="run(() => send({ sameCluster: true }))">{{
-              t('resources.sameCluster.save')
+              tr`Save as the same cluster`
             }}</Button></template
           >
         </Notice>
@@ -119,10 +124,10 @@ async function send(consent?: Consent) {
         <Notice
           v-else-if="overridden"
           :severity="overridden.length > 0 ? 'warning' : 'info'"
-          :title="t('resources.stale.loaded')"
+          :title="tr`Loaded the latest version and reapplied your changes. Review them, then save.`"
         >
           <template v-if="overridden.length > 0">{{
-            t('resources.stale.overrides', { fields: overridden.map((each) => labelOf(each)).join(', ') })
+            tr`Saving will overwrite newer values in these fields: ${overridden.map((each) => labelOf(each)).join(', ')}.`
           }}</template>
         </Notice>
       </div>

@@ -1,10 +1,10 @@
 import { computed, ref, shallowRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ResourceFailure } from '#contract/failure'
 import { CHANGE_TIMEOUT_MS, stemOf, type ResourceItem, type SavedResource, type Spec } from '#contract/resources'
 import { fail, joined, ok, textOf, type Result } from '#core/base'
 import { desktopApi } from '../../bridge'
-import { useTranslation, useAccess, useConsole, useRequest, useToasts } from '../../composables'
+import { useAccess, useConsole, useRequest, useToasts } from '../../composables'
+import { tr, translate } from '../../ui/i18n'
 import { carryOver, incompleteRowsOf, patchOf, placeMistakes } from './changes'
 import { formOf, pathsOf, type FormField, type MaySet } from './form'
 import { LAYOUTS } from './layout'
@@ -27,8 +27,8 @@ export function useResource(
   applies: (key: string) => boolean = () => true,
   preset?: Spec,
 ) {
-  const [client, access, { t }] = [useConsole(), useAccess(), useI18n()]
-  const [translate, toasts] = [useTranslation(), useToasts()]
+  const [client, access] = [useConsole(), useAccess()]
+  const toasts = useToasts()
   const form = ref<FormField | null>(null)
   const item = shallowRef<Entry | null>(null)
   const failure = shallowRef<ResourceFailure | null>(null)
@@ -86,8 +86,7 @@ export function useResource(
 
   /** Shows each mistake at its field, and whatever has none as a notice. */
   function showRefusal(fields: FormField, error: ResourceFailure): void {
-    const found =
-      error.code === 'name-taken' ? [{ path: 'name', text: t('resources.nameTaken') }] : error.form?.mistakes
+    const found = error.code === 'name-taken' ? [{ path: 'name', text: tr`This name is taken.` }] : error.form?.mistakes
     const { byField, others } = placeMistakes(
       fields,
       (found ?? []).map(({ path, text }) => [path, translate(text)]),
@@ -102,7 +101,7 @@ export function useResource(
   async function save(given: Consent = {}): Promise<boolean> {
     if (form.value === null || item.value === null) return false
     overridden.value = null
-    flag(incompleteRowsOf(form.value), t('resources.incomplete'))
+    flag(incompleteRowsOf(form.value), tr`Each entry needs a value and a unique name.`)
     if (mistakes.value.size > 0) return false
     if (patch.value === undefined && !preset) return true
     agreed = { to: patch.value, consent: { ...(agreed?.to === patch.value && agreed?.consent), ...given } }
@@ -125,7 +124,7 @@ export function useResource(
     )
     flag(
       kept.flatMap(([path, each]) => (named === undefined || named.includes(path) ? [each] : [])),
-      t('resources.secrets.again'),
+      tr`Enter the secret again, or remove it.`,
     )
   }
 

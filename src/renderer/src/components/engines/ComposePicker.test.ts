@@ -1,19 +1,14 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import type { App, Plugin } from 'vue'
-import { createI18n } from 'vue-i18n'
+import type { App } from 'vue'
 import { ok } from '#core/base'
 import { provideConsole } from '../../composables'
-import en from './compose-picker.en'
 import ComposePicker from './ComposePicker.vue'
 
 it('lists projects only on request, and only for the current host', async () => {
   const containers = [true, false].map((isRunning) => ({ name: 'db', image: 'db:1', isRunning }))
   const call = vi.fn(async () => ok([{ kind: 'project', name: 'shop', address: 'compose://shop', containers }]))
-  const plugins = [
-    { install: (app: App) => provideConsole(app, { call }) },
-    createI18n({ legacy: false, locale: 'en', messages: { en }, missingWarn: false }) as unknown as Plugin,
-  ]
+  const plugins = [{ install: (app: App) => provideConsole(app, { call }) }]
   const picker = mount(ComposePicker, { global: { plugins } })
   onTestFinished(() => picker.unmount())
   expect(call).not.toHaveBeenCalled()

@@ -1,15 +1,15 @@
 <script setup lang="ts">
 /** Lists the Compose projects, and the containers without one. The daemon is contacted only on request. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { ok } from '#core/base'
 import { useConsole, useRequest } from '../../composables'
 import { Button } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
 import FailureAdvice from './FailureAdvice.vue'
+import { COMPOSE_PICKER_KIND_LABELS } from './labels'
 
 const props = defineProps<{ via?: string | undefined; sshConfig?: string | undefined }>()
 const emit = defineEmits<{ pick: [address: string] }>()
-const { t } = useI18n()
 const client = useConsole()
 const route = computed(() =>
   props.via ? { via: props.via, ...(props.sshConfig && { sshConfig: props.sshConfig }) } : {},
@@ -33,23 +33,25 @@ const rows = computed(() =>
 </script>
 
 <template>
-  <section class="q-stack tight" :aria-label="t('composePicker.title')">
+  <section class="q-stack tight" :aria-label="tr`Compose projects and containers`">
     <p class="q-row">
-      <Button :busy="busy" @press="run()">{{ t('composePicker.list') }}</Button>
-      <small>{{ via ? t('composePicker.onHost', { host: via }) : t('composePicker.here') }}</small>
+      <Button :busy="busy" @press="run()">{{ tr`List Compose projects` }}</Button>
+      <small>{{
+        via
+          ? tr`Looks on ${via}. Quorate asks for access first.`
+          : tr`Looks on this machine. Quorate asks for access first.`
+      }}</small>
     </p>
     <FailureAdvice v-if="failure" role="alert" :failure="failure" />
-    <p v-else-if="rows?.length === 0" role="status">{{ t('composePicker.none') }}</p>
+    <p v-else-if="rows?.length === 0" role="status">{{ tr`No containers were found.` }}</p>
     <ul v-else-if="rows" class="q-divided">
       <li v-for="{ address, name, kind, running, total, images } of rows" :key="address">
         <div>
           <strong>{{ name }}</strong>
-          {{ t(`composePicker.kinds.${kind}`) }} · {{ t('composePicker.running', { running, total }) }}
+          {{ labelIn(COMPOSE_PICKER_KIND_LABELS, kind) }} · {{ tr`${running} of ${total} running` }}
           <small class="mono">{{ images }}</small>
         </div>
-        <Button size="s" :aria-label="t('composePicker.attach', { name })" @press="emit('pick', address)">{{
-          t('attach.attach')
-        }}</Button>
+        <Button size="s" :aria-label="tr`Attach ${name}`" @press="emit('pick', address)">{{ tr`Attach` }}</Button>
       </li>
     </ul>
   </section>

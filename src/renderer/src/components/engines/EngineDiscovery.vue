@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Discovers the engines on a host, or the clusters in pods, and offers to attach each. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { VIA_SSH_TIMEOUT_MS, type DiscoveredWorkload } from '#contract/attaching'
 import { addressOf } from '#contract/engines'
 import { isKubernetesAddress, textOf } from '#core/base'
@@ -9,8 +8,9 @@ import { Button } from '../../ui'
 import { useEngines } from '../../composables/clusters/useEngines'
 import { useConsole } from '../../composables/connection/console'
 import { useRequest } from '../../composables/connection/useRequest'
+import { labelIn, tr, translate } from '../../ui/i18n'
 import FailureAdvice from './FailureAdvice.vue'
-import { useTranslation } from '../../composables'
+import { FOUND_POD_STATE_LABELS, foundStateLabels } from './labels'
 
 const props = defineProps<{
   via: string
@@ -20,8 +20,6 @@ const props = defineProps<{
   startsAtOnce?: boolean
 }>()
 const emit = defineEmits<{ attach: [address: string, workload: DiscoveredWorkload | undefined] }>()
-const { t } = useI18n()
-const translate = useTranslation()
 const client = useConsole()
 const engines = useEngines()
 const discovery = useRequest((signal: AbortSignal) =>
@@ -48,19 +46,23 @@ const rows = computed(() =>
       workload,
       podState: answers ? 'answers' : isSecure ? 'secure' : 'silent',
       address: workload?.resource?.address ?? (engine && endpoint && addressOf(engine, endpoint, isSecure)),
-    }
+    } as const
   }),
 )
 </script>
 
 <template>
-  <section class="survey" :aria-label="t('attach.found.title', { host: via })">
+  <section class="survey" :aria-label="tr`Engines on ${via}`">
     <p class="ask">
-      <Button :busy="discovery.busy.value" @press="discovery.run()">{{ t('attach.found.ask') }}</Button
-      ><small>{{ t(isKubernetesAddress(via) ? 'attach.found.podsHint' : 'attach.found.hint', { host: via }) }}</small>
+      <Button :busy="discovery.busy.value" @press="discovery.run()">{{ tr`Discover engines` }}</Button
+      ><small>{{
+        isKubernetesAddress(via)
+          ? tr`Lists the pods of ${via}, and connects to those that may run an engine. Changes nothing.`
+          : tr`Inspects the processes, ports and configuration files of ${via}. Changes nothing.`
+      }}</small>
     </p>
     <FailureAdvice v-if="discovery.failure.value" role="alert" :failure="discovery.failure.value" />
-    <p v-else-if="rows?.length === 0" role="status">{{ t('attach.found.none', { host: via }) }}</p>
+    <p v-else-if="rows?.length === 0" role="status">{{ tr`No engine was found on ${via}.` }}</p>
     <ul v-else-if="rows" class="q-divided">
       <li v-for="(row, at) of rows" :key="at">
         <span v-if="row.workload">
@@ -68,28 +70,25 @@ const rows = computed(() =>
           <small>{{
             row.workload.resource?.operator ||
             translate(textOf(row.workload, 'problem')) ||
-            t(`attach.found.podStates.${row.podState}`)
+            labelIn(FOUND_POD_STATE_LABELS, row.podState)
           }}</small>
-          <small v-if="row.workload.members.length === 0" class="pod">{{ t('attach.found.noPods') }}</small>
+          <small v-if="row.workload.members.length === 0" class="pod">{{ tr`no pods found` }}</small>
           <small v-for="{ pod, node, zone } of row.workload.members" :key="pod" class="pod mono">{{
-            [pod, node ?? t('attach.found.unscheduled'), zone].filter(Boolean).join(' · ')
+            [pod, node ?? tr`not scheduled`, zone].filter(Boolean).join(' · ')
           }}</small>
         </span>
         <span v-else
-          ><strong>{{ row.name }}</strong> {{ t(`attach.found.states.${row.state}`, { endpoint: row.endpoint })
+          ><strong>{{ row.name }}</strong> {{ labelIn(foundStateLabels(row.endpoint ?? ''), row.state)
           }}<small v-if="row.file" class="mono">{{ row.file }}</small></span
         >
         <Button
           v-if="row.address"
           size="s"
           :aria-label="
-            t('attach.found.attachOne', {
-              name: row.name,
-              endpoint: row.workload ? `${row.workload.namespace}/${row.workload.name}` : row.endpoint,
-            })
+            tr`Attach ${row.name} at ${(row.workload ? `${row.workload.namespace}/${row.workload.name}` : row.endpoint) ?? ''}`
           "
           @press="emit('attach', row.address, row.workload)"
-          >{{ t(row.workload ? 'attach.attach' : 'attach.found.attach') }}</Button
+          >{{ row.workload ? tr`Attach` : tr`Attach…` }}</Button
         >
       </li>
     </ul>

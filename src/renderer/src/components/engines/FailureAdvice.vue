@@ -1,15 +1,12 @@
 <script setup lang="ts">
 /** Shows why a member is unreachable and how to fix it. The hint can be copied, since it may contain a command. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { asTranslations, textOf, type Failure } from '#core/base'
 import { CopyButton } from '../../ui'
 import { useFailureFormatter } from '../../composables/failure/useFailureFormatter'
-import { useTranslation } from '../../composables'
+import { tr, translate } from '../../ui/i18n'
 
 const props = defineProps<{ failure: Failure }>()
-const { t } = useI18n()
-const translate = useTranslation()
 const formatFailure = useFailureFormatter()
 const formatted = computed(() => formatFailure(props.failure))
 const message = computed(() => translate(textOf(props.failure, 'message')))
@@ -27,12 +24,7 @@ const hint = computed(() => {
     <p v-if="isGeneric">{{ formatted.hint }}</p>
     <p :class="{ faint: isGeneric }" :lang="isGeneric ? 'en' : undefined">
       {{ isGeneric ? message : '' }} {{ hint.advice }}
-      <CopyButton
-        v-if="hint.advice && hint.command === null"
-        bare
-        :text="hint.advice"
-        :label="t('attach.report.copyHint')"
-      />
+      <CopyButton v-if="hint.advice && hint.command === null" bare :text="hint.advice" :label="tr`Copy the hint`" />
     </p>
     <p v-if="hint.command !== null" class="command">
       <code class="mono">{{ hint.command }}</code><CopyButton :text="hint.command" />

@@ -1,17 +1,18 @@
 <script setup lang="ts">
 /** The caption of the moment that a tour has reached, above the time bar. */
 import { computed, onMounted, useTemplateRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { X } from 'lucide-vue-next'
 import { actionSubject, incidentFields } from '#contract/judgement-fields'
-import { useAccess, useClusters, useMessageFormatter, useTime, useTranslation } from '../../composables'
+import { useAccess, useClusters, useMessageFormatter, useTime } from '../../composables'
 import type { Caption } from '../../composables/tour/captions'
 import { useTour, type Tour } from '../../composables/tour/tour'
 import { Button, IconButton } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
+import { tourTexts, tourTitles } from './labels'
 
 const props = defineProps<{ tour: Tour; caption: Caption }>()
-const [{ t }, formatMessage, translate] = [useI18n(), useMessageFormatter(), useTranslation()]
+const formatMessage = useMessageFormatter()
 const [router, access, clusters, time, store] = [useRouter(), useAccess(), useClusters(), useTime(), useTour()]
 const place = computed(() => props.tour.captions.indexOf(props.caption) + 1)
 const next = computed(() => props.tour.captions[place.value])
@@ -19,11 +20,13 @@ const facts = computed(() => {
   const { judgement, recording } = props.tour
   const [action] = judgement.actions
   const fields = incidentFields(judgement, recording.toMs)
+  const values = new Map(fields.map(({ id, value }) => [id, formatMessage(value)]))
   return {
-    ...Object.fromEntries(fields.map(({ id, value }) => [id, formatMessage(value)])),
-    cluster: clusters.byId(recording.clusterId)?.name,
-    member: judgement.lostWrites?.member?.name,
-    action: action && [translate(action.title), actionSubject(action)].filter(Boolean).join(' '),
+    cause: values.get('cause') ?? '',
+    lostWrites: values.get('lost-writes') ?? '',
+    cluster: clusters.byId(recording.clusterId)?.name ?? '',
+    member: judgement.lostWrites?.member?.name ?? '',
+    action: action ? [translate(action.title), actionSubject(action)].filter(Boolean).join(' ') : '',
   }
 })
 
@@ -39,19 +42,27 @@ function dismiss(): void {
 </script>
 
 <template>
-  <section ref="region" class="captions" tabindex="-1" :aria-label="t('tour.label')">
-    <small class="tabular">{{ t('tour.place', { n: place, all: tour.captions.length }) }}</small>
+  <section ref="region" class="captions" tabindex="-1" :aria-label="tr`Captions`">
+    <small class="tabular">{{ tr`${place} of ${tour.captions.length}` }}</small>
     <p aria-live="polite" aria-atomic="true">
-      <strong>{{ t(`tour.${caption.kind}.title`, facts) }}</strong>
-      {{ t(`tour.${caption.kind}.text`, facts) }}
+      <strong>{{
+        labelIn(
+          tourTitles({
+            cluster: facts.cluster,
+            cause: facts.cause,
+            lostWrites: facts.lostWrites,
+            action: facts.action,
+          }),
+          caption.kind,
+        )
+      }}</strong>
+      {{ labelIn(tourTexts({ cluster: facts.cluster, member: facts.member }), caption.kind) }}
     </p>
     <Button v-if="!next && access.canAll('admin')" variant="primary" @press="router.push('/attach')">{{
-      t('shell.rail.attach')
+      tr`Attach a cluster`
     }}</Button>
-    <Button @press="next ? time.goTo(next.atMs) : store.play(tour.name)">{{
-      t(next ? 'tour.next' : 'tour.again')
-    }}</Button>
-    <IconButton :label="t('tour.dismiss')" @press="dismiss"><X :size="16" aria-hidden="true" /></IconButton>
+    <Button @press="next ? time.goTo(next.atMs) : store.play(tour.name)">{{ next ? tr`Next` : tr`Play again` }}</Button>
+    <IconButton :label="tr`Dismiss the captions`" @press="dismiss"><X :size="16" aria-hidden="true" /></IconButton>
   </section>
 </template>
 

@@ -1,14 +1,13 @@
 <script setup lang="ts">
 /** The three ways to begin, as far as the user has the rights for them. */
 import { useTemplateRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { useAccess, useEngines } from '../../composables'
 import { useLogFiles } from '../../composables/incidents/log-files'
 import { useTour } from '../../composables/tour/tour'
 import { Button } from '../../ui'
+import { tr } from '../../ui/i18n'
 
-const { t } = useI18n()
 const [router, access, engines, logs, tour] = [useRouter(), useAccess(), useEngines(), useLogFiles(), useTour()]
 const picker = useTemplateRef<HTMLInputElement>('picker')
 
@@ -19,32 +18,30 @@ function explain(): void {
 </script>
 
 <template>
-  <ul v-if="access.canAll('operate')" class="q-columns" :aria-label="t('firstSteps.label')">
+  <ul v-if="access.canAll('operate')" class="q-columns" :aria-label="tr`Ways to begin`">
     <li v-if="access.canAll('admin')">
-      <h2>{{ t('shell.rail.attach') }}</h2>
-      <p>{{ t('firstSteps.attach.text') }}</p>
+      <h2>{{ tr`Attach a cluster` }}</h2>
+      <p>{{ tr`Enter one address, SSH host or Compose project. Monitoring is read-only, and installs nothing.` }}</p>
       <div class="q-row">
-        <Button variant="primary" @press="router.push('/attach')">{{ t('firstSteps.attach.action') }}</Button>
+        <Button variant="primary" @press="router.push('/attach')">{{ tr`Attach…` }}</Button>
         <RouterLink to="/guide/attach" :title="engines.map(({ name }) => name).join(', ')">{{
-          t('firstSteps.attach.engines')
+          tr`Supported engines`
         }}</RouterLink>
       </div>
     </li>
     <li>
-      <h2>{{ t('firstSteps.explain.title') }}</h2>
-      <p>{{ t('firstSteps.explain.text') }}</p>
+      <h2>{{ tr`Explain an outage` }}</h2>
+      <p>{{ tr`Drop log files here, or replay a real PostgreSQL failover.` }}</p>
       <div class="q-row">
-        <Button @press="picker?.click()">{{ t('firstSteps.explain.action') }}</Button>
-        <Button :busy="tour.opening === 'failover'" @press="tour.play('failover')">{{
-          t('tour.actions.failover')
-        }}</Button>
-        <input ref="picker" type="file" multiple hidden :aria-label="t('logFiles.choose')" @change="explain" />
+        <Button @press="picker?.click()">{{ tr`Choose logs…` }}</Button>
+        <Button :busy="tour.opening === 'failover'" @press="tour.play('failover')">{{ tr`See a failover` }}</Button>
+        <input ref="picker" type="file" multiple hidden :aria-label="tr`Choose files…`" @change="explain" />
       </div>
     </li>
     <li v-if="access.canAll('admin')">
-      <h2>{{ t('firstSteps.create.title') }}</h2>
-      <p>{{ t('firstSteps.create.text') }}</p>
-      <div class="q-row"><Button @press="router.push('/create')">{{ t('firstSteps.create.action') }}</Button></div>
+      <h2>{{ tr`Run your own cluster` }}</h2>
+      <p>{{ tr`Raft, Paxos or PBFT agents, on this machine or on your SSH hosts.` }}</p>
+      <div class="q-row"><Button @press="router.push('/create')">{{ tr`Create…` }}</Button></div>
     </li>
   </ul>
 </template>

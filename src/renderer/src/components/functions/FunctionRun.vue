@@ -1,15 +1,14 @@
 <script setup lang="ts">
 /** One run. Opening it loads its input and output. */
 import { ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { FunctionRun, RunOutcome } from '#contract/functions'
 import { textOf } from '#core/base'
-import { useTranslation, useClusters, useConsole, useFailureFormatter, useFormat, useRequest } from '../../composables'
+import { useClusters, useConsole, useFailureFormatter, useFormat, useRequest } from '../../composables'
 import { Badge, FailureNotice, LoadingState } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
+import { FUNCTION_OUTCOME_LABELS } from './labels'
 
 const props = defineProps<{ run: FunctionRun; startsOpen?: boolean }>()
-const { t } = useI18n()
-const translate = useTranslation()
 const [client, clusters, format, describeFailure] = [useConsole(), useClusters(), useFormat(), useFailureFormatter()]
 const TONES: Partial<Record<RunOutcome, 'ok' | 'accent' | 'unknown'>> = {
   ok: 'ok',
@@ -33,13 +32,13 @@ const about = ({ trigger, clusterId, isTest, attempt }: FunctionRun): string =>
   [
     trigger,
     clusterId !== null && (clusters.byId(clusterId)?.name ?? clusterId),
-    isTest && t('functions.runs.test'),
-    attempt > 1 && t('functions.runs.attempt', { n: attempt }),
+    isTest && tr`test`,
+    attempt > 1 && tr`attempt ${attempt}`,
   ]
     .filter(Boolean)
     .join(' · ')
 const known = (value: number | null, as: (value: number) => string): string =>
-  value === null ? t('functions.runs.unknown') : as(value)
+  value === null ? tr`unknown` : as(value)
 </script>
 
 <template>
@@ -50,27 +49,22 @@ const known = (value: number | null, as: (value: number) => string): string =>
         <code>{{ run.function }}</code>
         <span class="about faint">{{ about(run) }}</span>
         <span v-if="run.durationMs !== null" class="tabular">{{ format.span(run.durationMs) }}</span>
-        <Badge :tone="TONES[run.outcome] ?? 'lost'">{{ t(`functions.outcomes.${run.outcome}`) }}</Badge>
+        <Badge :tone="TONES[run.outcome] ?? 'lost'">{{ labelIn(FUNCTION_OUTCOME_LABELS, run.outcome) }}</Badge>
       </span>
     </summary>
     <div v-if="isOpen" class="detail">
       <p v-if="run.reason">{{ translate(textOf(run, 'reason')) }}</p>
       <p class="faint">
-        {{
-          t('functions.runs.used', {
-            cpu: known(run.cpuMs, format.span),
-            memory: known(run.peakMemoryBytes, format.bytes),
-          })
-        }}
+        {{ tr`CPU time: ${known(run.cpuMs, format.span)} · Peak memory: ${known(run.peakMemoryBytes, format.bytes)}` }}
       </p>
       <slot />
       <FailureNotice v-if="failure" :words="describeFailure(failure)" />
       <LoadingState v-else-if="detail === null" :rows="2" />
       <template v-else>
-        <strong>{{ t('functions.runs.output') }}</strong>
+        <strong>{{ tr`Output` }}</strong>
         <pre v-if="detail.output" tabindex="0">{{ detail.output }}</pre>
-        <p v-else class="faint">{{ t('functions.runs.noOutput') }}</p>
-        <strong>{{ t('functions.runs.input') }}</strong>
+        <p v-else class="faint">{{ tr`The run produced no output.` }}</p>
+        <strong>{{ tr`Input` }}</strong>
         <pre tabindex="0">{{ JSON.stringify(detail.input, null, 2) }}</pre>
       </template>
     </div>

@@ -1,14 +1,13 @@
 <script setup lang="ts">
 /** The runs that an incident triggered, if there are any. */
 import { watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useConsole, useRequest } from '../../composables'
+import { tr } from '../../ui/i18n'
 import FunctionRun from './FunctionRun.vue'
 import { useFunctions } from './useFunctions'
 
 const props = defineProps<{ incidentId: string }>()
 const RUNS_MAX = 50
-const { t } = useI18n()
 const [client, functions] = [useConsole(), useFunctions()]
 const { run: load, value: runs } = useRequest((signal) =>
   client.call('functions.runs', { incidentId: props.incidentId, limit: RUNS_MAX }, { signal }),
@@ -17,8 +16,8 @@ watch([() => functions.state, () => props.incidentId], () => load(), { immediate
 </script>
 
 <template>
-  <section v-if="runs?.length" class="triggered" :aria-label="t('functions.triggered')">
-    <h3>{{ t('functions.triggered') }}</h3>
+  <section v-if="runs?.length" class="triggered" :aria-label="tr`Triggered functions`">
+    <h3>{{ tr`Triggered functions` }}</h3>
     <FunctionRun v-for="run of runs.toReversed()" :key="run.id" :run="run" />
   </section>
 </template>

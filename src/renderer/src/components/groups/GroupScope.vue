@@ -4,19 +4,18 @@
  * user change it.
  */
 import { computed, provide } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { controlsIsr } from '#core/observe'
 import { Button, FailureNotice, Select } from '../../ui'
 import { useFailureFormatter } from '../../composables/failure/useFailureFormatter'
 import { SHOWN_GROUP, useMoments } from '../../composables/moments/moments'
 import { useStable } from '../../composables/moments/useStable'
 import { useGroupView } from '../../composables/groups/useGroupView'
+import { tr } from '../../ui/i18n'
 
 /** Null selects the worst group or, on a page about elections, the quorum that holds them. */
 const chosen = defineModel<string | null>({ required: true })
 const props = defineProps<{ clusterId: string; isOfOneGroup: boolean; hasCharts: boolean }>()
 defineEmits<{ list: [] }>()
-const { t } = useI18n()
 const formatFailure = useFailureFormatter()
 const clusterDerivation = useMoments().derivationOf(props.clusterId)
 const quorumId = computed(() =>
@@ -34,9 +33,7 @@ provide(
 )
 
 const options = useStable(() => [
-  ...(quorumId.value
-    ? []
-    : [{ value: '', text: t('groups.scope.worst', { name: clusterDerivation.value?.groupId ?? '' }) }]),
+  ...(quorumId.value ? [] : [{ value: '', text: tr`Worst: ${clusterDerivation.value?.groupId ?? ''}` }]),
   ...[
     ...new Set([
       ...(chosen.value === null ? [] : [chosen.value]),
@@ -51,18 +48,25 @@ const chartsSeveral = computed(
 
 <template>
   <div v-if="groupId !== null" class="scope">
-    <span aria-hidden="true">{{ t('groups.scope.label') }}</span>
+    <span aria-hidden="true">{{ tr`Selected group` }}</span>
     <Select
       size="s"
-      :label="t('groups.scope.label')"
+      :label="tr`Selected group`"
       :options="options"
       :model-value="chosen ?? quorumId ?? ''"
       @update:model-value="chosen = $event || null"
     />
-    <Button size="s" variant="quiet" @press="$emit('list')">{{ t('groups.scope.all') }}</Button>
-    <span v-if="chartsSeveral" class="faint">{{ t('groups.scope.largestLag') }}</span>
+    <Button size="s" variant="quiet" @press="$emit('list')">{{ tr`Find another` }}</Button>
+    <span v-if="chartsSeveral" class="faint">{{
+      tr`Charts show each member’s largest lag in any group. If there are more than 100 groups, only the worst 100 are included.`
+    }}</span>
   </div>
-  <FailureNotice v-if="failure" class="failure" :title="t('groups.unavailable')" :words="formatFailure(failure)" />
+  <FailureNotice
+    v-if="failure"
+    class="failure"
+    :title="tr`Could not load this group`"
+    :words="formatFailure(failure)"
+  />
   <slot v-if="failure?.code !== 'not-found'" :group-id="groupId" />
 </template>
 

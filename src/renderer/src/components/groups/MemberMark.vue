@@ -4,17 +4,16 @@
  * responding).
  */
 import { computed } from 'vue'
-import { useGroupTerm } from '../../composables/groups/useGroupTerm'
 import type { GroupOverview } from '#core/observe'
+import { markText } from './terms'
 
 const props = defineProps<{ member: GroupOverview['members'][number]; group?: GroupOverview }>()
-const term = useGroupTerm()
 const shape = computed(() => {
   const { role, agrees } = props.member
   if (role === 'leader' || role === 'primary') return agrees ? 'leads' : 'claims'
   return agrees ? 'follows' : typeof role === 'string' ? 'apart' : 'silent'
 })
-const text = computed(() => `${props.member.name}: ${term(`marks.${shape.value}`, props.group)}`)
+const text = computed(() => `${props.member.name}: ${markText(shape.value, props.group)}`)
 </script>
 
 <template>

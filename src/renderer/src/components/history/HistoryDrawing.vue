@@ -1,21 +1,17 @@
 <script setup lang="ts">
 /** Draws a history of client requests. Requests after index `step` are hidden. */
 import { computed, useId } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { layOutHistory, SIZES, type DrawnRequest, type HistoryDimensions } from '../../composables/history/layout'
+import { labelIn, tr } from '../../ui/i18n'
+import { PROBE_OUTCOME_LABELS } from './labels'
 
 const props = defineProps<{ requests: readonly DrawnRequest[]; step: number | null; room?: HistoryDimensions }>()
-const { t } = useI18n()
 const tip = useId()
-const nameOf = (client: DrawnRequest['client']): string =>
-  typeof client === 'string' ? client : t('probe.client', { n: client })
+const nameOf = (client: DrawnRequest['client']): string => (typeof client === 'string' ? client : tr`client ${client}`)
 const labelOf = ({ f, key, values, isWrong }: DrawnRequest): string =>
-  `${isWrong ? '✗ ' : ''}${f} ${key} ${f === 'put' ? '=' : '→'} ${values.join(', ') || t('probe.nothing')}`
+  `${isWrong ? '✗ ' : ''}${f} ${key} ${f === 'put' ? '=' : '→'} ${values.join(', ') || tr.context('probe')`nothing`}`
 const noteOf = ({ by, outcome, fromMs }: DrawnRequest): string =>
-  [
-    outcome === 'ok' ? by.join(' ') : t(`probe.outcome.${outcome}`),
-    t('probe.seconds', { n: (fromMs / 1_000).toFixed(3) }),
-  ]
+  [outcome === 'ok' ? by.join(' ') : labelIn(PROBE_OUTCOME_LABELS, outcome), tr`${(fromMs / 1_000).toFixed(3)} s`]
     .filter(Boolean)
     .join(' · ')
 const drawn = computed(() => layOutHistory(props.requests, labelOf, props.room))
@@ -23,7 +19,7 @@ const last = computed(() => props.step ?? props.requests.length)
 </script>
 
 <template>
-  <div class="evidence" tabindex="0" role="group" :aria-label="t('probe.drawing')">
+  <div class="evidence" tabindex="0" role="group" :aria-label="tr`Requests, one lane per client`">
     <svg
       :viewBox="`0 0 ${drawn.widthPx} ${drawn.heightPx}`"
       :style="{ minWidth: `${drawn.widthPx * 0.78}px`, maxWidth: `${drawn.widthPx * (room ? 1 : 1.2)}px` }"

@@ -1,24 +1,24 @@
 <script setup lang="ts">
 /** Host access for a whole cluster: the user approves the hosts, and then what was detected on them. */
 import { computed, reactive, ref, useId } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ClusterInfo } from '#contract/clusters'
 import { DETECT_TIMEOUT_MS } from '#contract/hosts'
 import { isControlled, withoutCommands, type Service } from '#contract/operation-settings'
 import { RECEIVER_LIMITS } from '#contract/receivers'
 import { textOf } from '#core/base'
-import { useConsole, useTranslation, useFailureFormatter, useRequest } from '../../composables'
+import { useConsole, useFailureFormatter, useRequest } from '../../composables'
+import { SERVICE_FIELD_LABELS } from '../../composables/labels/operations'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import { Button, Checkbox, FailureNotice, Field, LoadingState, Notice, TextInput } from '../../ui'
+import { findLabel, labelIn, tr, translate } from '../../ui/i18n'
 import FormDialog from '../editing/FormDialog.vue'
 import CommandLine from '../shards/CommandLine.vue'
+import { HOST_ACCESS_LABELS } from './labels'
 
 const props = defineProps<{ cluster: Pick<ClusterInfo, 'id' | 'name' | 'isDeclared'> }>()
 const emit = defineEmits<{ close: []; saved: [] }>()
 const clusterId = props.cluster.id
-const { t } = useI18n()
 const client = useConsole()
-const translate = useTranslation()
 const formatFailure = useFailureFormatter()
 const id = useId()
 const { settings, reload, store } = useOperationSettings(clusterId)
@@ -85,9 +85,13 @@ async function send() {
 <template>
   <FormDialog
     :width-px="680"
-    :title="t('hosts.access.title', { name: cluster.name })"
-    :description="t(proposals ? 'hosts.access.review' : 'hosts.access.choose')"
-    :action="t(proposals ? 'operations.services.approve' : 'hosts.access.connect')"
+    :title="tr`Host access for ${cluster.name}`"
+    :description="
+      proposals
+        ? tr`These settings were detected. Once you approve them, Quorate will monitor these hosts, and will be allowed to read these logs.`
+        : tr`Check each member’s SSH host; local:// is this machine. Quorate connects only when you continue, and installs nothing.`
+    "
+    :action="proposals ? tr`Approve and save` : tr`Connect and detect`"
     :disabled="proposals ? services.length === 0 || cluster.isDeclared === true : isSuggesting || approved.length === 0"
     :send="send"
     @done="emit('saved')"
@@ -96,15 +100,15 @@ async function send() {
     <template v-if="proposals">
       <section v-for="(group, at) of groups" :key="at" class="q-stack" :aria-labelledby="`${id}-${at}`">
         <h3 :id="`${id}-${at}`">
-          {{ group.map(({ name, host }) => t('hosts.access.on', { name, host })).join(', ') }}
+          {{ group.map(({ name, host }) => tr`${name ?? ''} on ${host ?? ''}`).join(', ') }}
         </h3>
         <dl v-if="group[0]?.service" class="q-facts">
           <template v-for="[key, value] of fieldsOf(group[0].service)" :key="key">
-            <dt>{{ t(`operations.services.${key}`) }}</dt>
+            <dt>{{ findLabel(SERVICE_FIELD_LABELS, key) ?? key }}</dt>
             <dd><code>{{ [value].flat().join('\n') }}</code></dd>
           </template>
         </dl>
-        <p v-else class="faint">{{ t('hosts.access.skipped') }}</p>
+        <p v-else class="faint">{{ tr`Left unchanged.` }}</p>
         <Notice
           v-for="problem of group[0]?.problems"
           :key="problem.message"
@@ -116,7 +120,7 @@ async function send() {
       <Checkbox
         v-if="rows.some((row) => row.hasNewCommands)"
         v-model="addsCommands"
-        :label="t('hosts.access.commands')"
+        :label="tr`Also let plans use these stop and start commands`"
       />
     </template>
     <LoadingState v-else-if="!members && !suggestFailure" />
@@ -129,30 +133,30 @@ async function send() {
         <TextInput
           :model-value="hosts.get(nodeId) ?? host"
           mono
-          :placeholder="t('hosts.access.none')"
+          :placeholder="tr`No host access`"
           @update:model-value="hosts.set(nodeId, $event)"
         />
       </Field>
       <details class="q-fold">
-        <summary>{{ t('operations.services.more') }}</summary>
-        <Field :label="t('operations.services.sshConfig')"
-          ><TextInput v-model="sshConfig" mono @change="suggest()"
-        /></Field>
+        <summary>{{ tr`More settings` }}</summary>
+        <Field :label="tr`SSH configuration file`"><TextInput v-model="sshConfig" mono @change="suggest()" /></Field>
       </details>
     </template>
     <template v-if="cluster.isDeclared">
-      <Notice severity="warning">{{ t('hosts.access.declared') }}</Notice>
+      <Notice severity="warning">{{
+        tr`This cluster is declared in the configuration file. Run this command to print the lines to add to that file.`
+      }}</Notice>
       <CommandLine :words="command" />
     </template>
     <FailureNotice v-if="suggestFailure" :words="formatFailure(suggestFailure)" />
     <template #failure="{ failure }">
       <template v-if="failure.code === 'not-approved' || failure.code === 'forbidden'">
-        <Notice severity="warning">{{ t(`hosts.access.${failure.code}`) }}</Notice>
+        <Notice severity="warning">{{ labelIn(HOST_ACCESS_LABELS, failure.code) }}</Notice>
         <CommandLine :words="command" />
       </template>
     </template>
     <template #buttons>
-      <Button v-if="proposals" @press="proposals = null">{{ t('hosts.access.back') }}</Button>
+      <Button v-if="proposals" @press="proposals = null">{{ tr.context('hosts')`Back` }}</Button>
     </template>
   </FormDialog>
 </template>

@@ -4,12 +4,12 @@
  * click.
  */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Button } from '../../ui'
 import { useSystem } from '../../composables/system/system'
 import { useTime } from '../../composables/time/time'
+import { labelIn, tr } from '../../ui/i18n'
+import { SETTING_BROWSER_LABELS } from './labels'
 
-const { t } = useI18n()
 const [system, time] = [useSystem(), useTime()]
 const permission = computed(() => {
   // Re-evaluated on each tick, since the user can change the permission at any time.
@@ -24,10 +24,8 @@ const requestPermission = (): void => void Notification.requestPermission()
     v-if="system.status?.transport === 'loopback' && system.settings.notifications && permission !== 'granted'"
     class="permission"
   >
-    {{ t(`settings.browser.${permission}`) }}
-    <Button v-if="permission === 'default'" size="s" @press="requestPermission">{{
-      t('settings.browser.allow')
-    }}</Button>
+    {{ labelIn(SETTING_BROWSER_LABELS, permission) }}
+    <Button v-if="permission === 'default'" size="s" @press="requestPermission">{{ tr`Allow notifications` }}</Button>
   </p>
 </template>
 

@@ -1,18 +1,18 @@
 <script setup lang="ts">
 /** One row for each incident, which leads to its page. Only the first row's next step is filled. */
-import { useI18n } from 'vue-i18n'
 import { isNoLongerObserved } from '#contract/incidents'
 import { useClusters, useTime } from '../../composables'
 import type { IncidentRow } from '../../composables/incidents/rows'
 import { useAcknowledgement } from '../../composables/incidents/useAcknowledgement'
 import { incidentRoute, useIncidentText } from '../../composables/incidents/useIncidentText'
+import { FLEET_STATE_LABELS } from '../../composables/labels/incidents'
 import { Badge, Button } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
 import IncidentMark from './IncidentMark.vue'
 import NextStepButton from './NextStepButton.vue'
 
 /** Without `clusterId`, each row names its cluster. */
 const props = defineProps<{ rows: readonly IncidentRow[]; clusterId?: string | undefined }>()
-const { t } = useI18n()
 const [clusters, time, incidentText, acknowledgement] = [
   useClusters(),
   useTime(),
@@ -24,17 +24,17 @@ const detailsOf = ({ incident }: IncidentRow): string =>
   [
     incident.clusterId !== (props.clusterId ?? incident.clusterId) && clusters.nameOf(incident.clusterId),
     incident.judgement.cause && incidentText.cause(incident),
-    isNoLongerObserved(incident) && t('incidents.alert.unobserved'),
-    incident.reconstructed && t('incidents.reconstructed'),
-    incident.notes?.length && t('fleet.notes', incident.notes.length),
+    isNoLongerObserved(incident) && tr`no longer observed`,
+    incident.reconstructed && tr`Reconstructed`,
+    incident.notes?.length && (incident.notes.length === 1 ? tr`1 note` : tr`${incident.notes.length} notes`),
   ]
     .filter(Boolean)
     .join(' · ')
 
 function whenOf({ incident }: IncidentRow): string {
   const when = incidentText.short(incident.sinceMs)
-  if (incident.isStartUnknown) return t('incidents.sinceBefore', { when })
-  return incident.untilMs === null ? t('state.since', { when }) : `${when} · ${incidentText.lasted(incident)}`
+  if (incident.isStartUnknown) return tr`since before ${when}`
+  return incident.untilMs === null ? tr`since ${when}` : `${when} · ${incidentText.lasted(incident)}`
 }
 </script>
 
@@ -51,13 +51,13 @@ function whenOf({ incident }: IncidentRow): string {
         <small class="tabular">{{ whenOf(row) }}</small>
         <template v-if="row.state !== 'resolved'">
           <Badge v-if="row.state === 'silenced' || !acknowledgement.isPossible(row.alerts)">{{
-            t(`fleet.states.${row.state}`)
+            labelIn(FLEET_STATE_LABELS, row.state)
           }}</Badge>
           <Button
             v-else-if="row.incident.judgement.nextStep?.action.kind !== 'acknowledge'"
             size="s"
             @press="acknowledgement.sendNow(row.alerts)"
-            >{{ t('incidents.acknowledge') }}</Button
+            >{{ tr`Acknowledge` }}</Button
           >
           <NextStepButton
             v-if="time.isLive && row.incident.judgement.nextStep"

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** Icon for the status of an incident. `named` adds the word. */
-import { useI18n } from 'vue-i18n'
 import { BellOff, Check, EyeOff, Info, OctagonAlert, TriangleAlert } from 'lucide-vue-next'
 import type { IncidentStatus } from '../../composables/incidents/model'
+import { INCIDENT_STANDING_LABELS } from '../../composables/labels/incidents'
+import { labelIn } from '../../ui/i18n'
 
 withDefaults(defineProps<{ standing: IncidentStatus; sizePx?: number; named?: boolean }>(), { sizePx: 14 })
-const { t } = useI18n()
 const ICONS = {
   critical: OctagonAlert,
   warning: TriangleAlert,
@@ -21,9 +21,9 @@ const ICONS = {
     class="incident-mark"
     :data-standing="standing"
     :role="named ? undefined : 'img'"
-    :aria-label="named ? undefined : t(`incidents.standing.${standing}`)"
+    :aria-label="named ? undefined : labelIn(INCIDENT_STANDING_LABELS, standing)"
     ><component :is="ICONS[standing]" :size="sizePx" aria-hidden="true" />{{
-      named ? t(`incidents.standing.${standing}`) : ''
+      named ? labelIn(INCIDENT_STANDING_LABELS, standing) : ''
     }}</span
   >
 </template>

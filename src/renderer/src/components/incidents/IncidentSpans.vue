@@ -4,11 +4,11 @@
  * are navigated with the arrow keys.
  */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { Incident } from '#contract/incidents'
 import { useClusters } from '../../composables/clusters/clusters'
 import { lanesOf, spanStyleOn } from '../../composables/incidents/model'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{
   incidents: readonly Incident[]
@@ -20,7 +20,6 @@ const emit = defineEmits<{ choose: [incident: Incident] }>()
 const SPANS_MAX = 200
 /** More would be too thin to see. */
 const LANES_MAX = 5
-const { t } = useI18n()
 const incidentText = useIncidentText()
 const clusters = useClusters()
 /** Oldest first. */
@@ -52,7 +51,7 @@ const focusSibling = (event: Event, to: 'previousElementSibling' | 'nextElementS
     class="spans"
     :style="{ '--lanes': Math.max(1, ...lanes) + 1 }"
     role="toolbar"
-    :aria-label="t('incidents.title')"
+    :aria-label="tr`Incidents`"
     @keydown.left.stop.prevent="focusSibling($event, 'previousElementSibling')"
     @keydown.right.stop.prevent="focusSibling($event, 'nextElementSibling')"
   >

@@ -1,19 +1,18 @@
 <script setup lang="ts">
 /** The one button that takes a next step. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { AlertState } from '#contract/health'
 import type { NextStep } from '#contract/judgement'
 import { useOperations } from '../../composables'
 import { useAcknowledgement } from '../../composables/incidents/useAcknowledgement'
 import { Button } from '../../ui'
+import { tr } from '../../ui/i18n'
 import HostAccessButton from '../hosts/HostAccessButton.vue'
 import AdviceLink from '../operations/AdviceLink.vue'
 import VerbButton from '../operations/VerbButton.vue'
 
 /** `primary` fills it, which one button of a page may be. */
 const props = defineProps<{ step: NextStep; alerts: readonly AlertState[]; incidentId?: string; primary?: boolean }>()
-const { t } = useI18n()
 const [operations, acknowledgement] = [useOperations(), useAcknowledgement()]
 const action = computed(() => props.step.action)
 const variant = computed(() => (props.primary ? 'primary' : 'default'))
@@ -51,9 +50,7 @@ const run = computed(() => (action.value.kind === 'wait' ? operations.runs.get(a
     size="s"
     :variant="variant"
     @press="acknowledgement.sendNow(alerts)"
-    >{{ t('incidents.acknowledge') }}</Button
+    >{{ tr`Acknowledge` }}</Button
   >
-  <Button v-else-if="run" size="s" :variant="variant" @press="operations.show(run)">{{
-    t('incidents.step.progress')
-  }}</Button>
+  <Button v-else-if="run" size="s" :variant="variant" @press="operations.show(run)">{{ tr`Show progress` }}</Button>
 </template>

@@ -1,16 +1,15 @@
 <script setup lang="ts">
 import { ref, shallowRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { MAINTENANCE_LIMITS } from '#contract/maintenance'
 import type { Refusal } from '#contract/operations'
 import { useConsole } from '../../composables'
 import { Checkbox } from '../../ui'
+import { tr } from '../../ui/i18n'
 import FormDialog from '../editing/FormDialog.vue'
 import ExplanationNotice from '../operations/ExplanationNotice.vue'
 
 const props = defineProps<{ host: string }>()
 const emit = defineEmits<{ close: [] }>()
-const { t } = useI18n()
 const client = useConsole()
 const force = ref(false)
 const refusal = shallowRef<Refusal | null>(null)
@@ -25,14 +24,16 @@ async function send(signal: AbortSignal) {
 
 <template>
   <FormDialog
-    :title="t('maintenance.endOf', { host })"
-    :description="t('maintenance.endText')"
-    :action="t(force ? 'maintenance.release' : 'maintenance.end')"
+    :title="tr`End maintenance of ${host}`"
+    :description="
+      tr`Waits for the host, starts the members that were running before, and releases the host once they have caught up.`
+    "
+    :action="force ? tr`Release now` : tr`End maintenance`"
     :danger="force"
     :send="send"
     @close="emit('close')"
   >
-    <Checkbox v-model="force" :label="t('maintenance.force')" />
+    <Checkbox v-model="force" :label="tr`The host will not return: release it now without starting its members`" />
     <ExplanationNotice v-if="refusal" :explanation="refusal" />
   </FormDialog>
 </template>

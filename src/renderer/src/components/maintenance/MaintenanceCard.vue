@@ -1,26 +1,24 @@
 <script setup lang="ts">
 /** The progress of one maintenance, and whether its host can be rebooted. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { personOf } from '#contract/approvals'
 import { isInProgress, isReserved, type Maintenance } from '#contract/maintenance'
-import { useAccess, useFormat, useTranslation } from '../../composables'
+import { useAccess, useFormat } from '../../composables'
 import { useMaintenance } from '../../composables/maintenance/useMaintenance'
 import { Button, Notice, Panel } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
 import ExplanationNotice from '../operations/ExplanationNotice.vue'
 import StatusMark from '../operations/StatusMark.vue'
+import { MAINTENANCE_STATE_LABELS } from './labels'
 import MaintenanceButton from './MaintenanceButton.vue'
 import StartDialog from './StartDialog.vue'
 
 const props = defineProps<{ maintenance: Maintenance }>()
-const { t } = useI18n()
-const [access, format, translate, { dismiss }] = [useAccess(), useFormat(), useTranslation(), useMaintenance()]
+const [access, format, { dismiss }] = [useAccess(), useFormat(), useMaintenance()]
 const isRestarting = ref(false)
 const note = computed(() => {
   const { reason, operator, untilMs } = props.maintenance
-  return [reason, personOf(operator), t('maintenance.until', { when: format.value.dateTime(untilMs) })]
-    .filter(Boolean)
-    .join(' · ')
+  return [reason, personOf(operator), tr`until ${format.value.dateTime(untilMs)}`].filter(Boolean).join(' · ')
 })
 const progress = computed(() => {
   const { steps } = props.maintenance
@@ -28,28 +26,28 @@ const progress = computed(() => {
 })
 const verdict = computed(() => {
   const { state, failure, isSafeToReboot } = props.maintenance
-  if (state === 'released' && failure) return t('maintenance.notStarted')
-  return t(isSafeToReboot ? 'maintenance.safe' : `maintenance.states.${state}`)
+  if (state === 'released' && failure) return tr`Not started; the host is not reserved`
+  return isSafeToReboot ? tr`Safe to reboot` : labelIn(MAINTENANCE_STATE_LABELS, state)
 })
 </script>
 
 <template>
-  <Panel :heading="t('maintenance.of', { host: maintenance.host })" :note="note">
+  <Panel :heading="tr.context('maintenance')`Maintenance of ${maintenance.host}`" :note="note">
     <template v-if="progress.all > 0" #tools
-      ><span class="faint">{{ t('maintenance.progress', progress) }}</span></template
+      ><span class="faint">{{ tr`${progress.done} of ${progress.all} steps done` }}</span></template
     >
     <div class="stack">
       <div class="verdict">
         <strong role="status" :class="{ 'q-ok': maintenance.isSafeToReboot }">{{ verdict }}</strong>
-        <Button v-if="!isReserved(maintenance)" size="s" @press="dismiss(maintenance.id)">{{ t('ui.close') }}</Button>
+        <Button v-if="!isReserved(maintenance)" size="s" @press="dismiss(maintenance.id)">{{ tr`Close` }}</Button>
         <template v-else-if="access.canAll('operate')">
-          <Button v-if="!isInProgress(maintenance)" size="s" @press="isRestarting = true">{{
-            t('maintenance.again')
-          }}</Button>
+          <Button v-if="!isInProgress(maintenance)" size="s" @press="isRestarting = true">{{ tr`Start again` }}</Button>
           <MaintenanceButton :host="maintenance.host" />
         </template>
       </div>
-      <Notice v-if="maintenance.isOverdue" severity="warning">{{ t('maintenance.overdue') }}</Notice>
+      <Notice v-if="maintenance.isOverdue" severity="warning">{{
+        tr`The maintenance window has expired, so the host’s members are no longer silenced. The host stays reserved.`
+      }}</Notice>
       <ExplanationNotice v-if="maintenance.failure" :explanation="maintenance.failure" />
       <ol class="stack">
         <li v-for="({ title, status, results }, at) of maintenance.steps" :key="at">

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** The one plan for all clusters of a host. It is made at once, and again after each choice that changes it. */
 import { computed, reactive, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { MAINTENANCE_LIMITS } from '#contract/maintenance'
 import { confirmsName } from '#core/base'
-import { useClusters, useConsole, useFailureFormatter, useFormat, useRequest, useTranslation } from '../../composables'
+import { useClusters, useConsole, useFailureFormatter, useFormat, useRequest } from '../../composables'
 import { useMaintenance } from '../../composables/maintenance/useMaintenance'
 import { isReadOnly } from '../../composables/operations/form'
 import { Button, Checkbox, Dialog, FailureNotice, Field, LoadingState, Notice, Select, TextInput } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
 import AllowOperations from '../operations/AllowOperations.vue'
 import ExplanationNotice from '../operations/ExplanationNotice.vue'
 import PlanConditions from '../operations/PlanConditions.vue'
@@ -17,12 +17,10 @@ const props = defineProps<{ host: string }>()
 const emit = defineEmits<{ close: [] }>()
 const HOURS = [0.5, 1, 2, 4, 8, 24, 72]
 const { callTimeoutMs: timeoutMs } = MAINTENANCE_LIMITS
-const { t } = useI18n()
 const client = useConsole()
 const maintenance = useMaintenance()
 const format = useFormat()
 const formatFailure = useFailureFormatter()
-const translate = useTranslation()
 const clusters = useClusters()
 const stop = ref(maintenance.of(props.host)?.stop ?? false)
 const forMs = ref<number>(MAINTENANCE_LIMITS.forMs)
@@ -83,21 +81,23 @@ async function start(): Promise<void> {
     :open="true"
     stays
     :width-px="760"
-    :title="t('maintenance.startOf', { host })"
-    :description="t('maintenance.startText')"
+    :title="tr`Start maintenance of ${host}`"
+    :description="
+      tr`Moves leaders away, drains routes and silences the host’s members. The host stays reserved until you end the maintenance.`
+    "
     @update:open="emit('close')"
   >
     <div class="q-stack">
       <div class="q-columns">
-        <Field :label="t('operate.apply.reason')"><TextInput v-model="reason" :maxlength="200" /></Field>
-        <Field :label="t('maintenance.silenceFor')"><Select v-model="forMs" :options="durations" /></Field>
+        <Field :label="tr`Reason`"><TextInput v-model="reason" :maxlength="200" /></Field>
+        <Field :label="tr`Silence for`"><Select v-model="forMs" :options="durations" /></Field>
       </div>
-      <Checkbox v-model="stop" :label="t('maintenance.stop')" />
+      <Checkbox v-model="stop" :label="tr`Also stop its members`" />
       <div v-if="plan" class="q-stack" :class="{ 'q-outdated': isPlanning }" :aria-busy="isPlanning">
         <AllowOperations
           v-if="readOnlyIds.length > 0"
           :cluster-ids="readOnlyIds"
-          :title="t('operate.readOnly.named', { names: readOnlyIds.map((id) => clusters.nameOf(id)).join(', ') })"
+          :title="tr`Read-only: ${readOnlyIds.map((id) => clusters.nameOf(id)).join(', ')}.`"
           @changed="makePlan"
         />
         <PlanConditions
@@ -110,7 +110,7 @@ async function start(): Promise<void> {
           <p v-for="warning of plan.warnings" :key="warning.en">{{ translate(warning) }}</p>
         </Notice>
         <section v-if="plan.steps.length > 0">
-          <h3>{{ t('maintenance.steps') }}</h3>
+          <h3>{{ tr`Steps` }}</h3>
           <ol>
             <li v-for="(step, at) of plan.steps" :key="at">{{ translate(step.title) }}<StepCommands :step="step" /></li>
           </ol>
@@ -123,15 +123,15 @@ async function start(): Promise<void> {
         <FailureNotice v-if="failure" :words="formatFailure(failure)" />
         <ExplanationNotice v-else-if="refusal" :explanation="refusal" />
         <div v-if="plan?.canApply && plan.confirm.length > 0" class="q-columns">
-          <Field v-for="(name, at) of plan.confirm" :key="name" :label="t('ui.typeToConfirm', { name })">
+          <Field v-for="(name, at) of plan.confirm" :key="name" :label="tr`Type “${name}” to confirm`">
             <TextInput :model-value="typed[at] ?? ''" mono @update:model-value="typed[at] = $event" @enter="start" />
           </Field>
         </div>
         <div class="q-row end">
-          <Button @press="emit('close')">{{ t('ui.close') }}</Button>
-          <Button :busy="isPlanning" @press="makePlan">{{ t('operate.apply.planAgain') }}</Button>
+          <Button @press="emit('close')">{{ tr`Close` }}</Button>
+          <Button :busy="isPlanning" @press="makePlan">{{ tr`Plan again` }}</Button>
           <Button variant="primary" :disabled="!canStart" :busy="isStarting" @press="start">{{
-            t('maintenance.start')
+            tr`Start maintenance`
           }}</Button>
         </div>
       </div>

@@ -4,7 +4,6 @@
  * show the reason.
  */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { supportedOptions } from '#contract/shards'
 import {
   countsMembers,
@@ -15,7 +14,10 @@ import {
   type ProtocolName,
   type ProtocolOptions,
 } from '#managed'
+import { OPTION_NAME_LABELS, OPTION_WAY_LABELS } from '../../composables/labels/managed'
 import { Field, Notice, NumberInput, Segmented, Switch } from '../../ui'
+import { findLabel, labelIn, tr } from '../../ui/i18n'
+import { OPTION_HINTS, OPTION_UNIT_LABELS } from './labels'
 import PreferenceList from './PreferenceList.vue'
 
 /** An omitted option has its default value. */
@@ -27,25 +29,24 @@ const props = defineProps<{
   held?: Partial<Readonly<Record<OptionName, string>>>
   disabled?: boolean
 }>()
-const { t } = useI18n({ useScope: 'global' })
 const fields = computed(() =>
   supportedOptions(props.protocol, props.isSharded).map((name) => {
     const option = optionOf(props.protocol, name)
     const value: OptionValue = chosen.value[name] ?? option.default
     // Each value of a choice has its own hint.
-    const hint = props.held?.[name] ?? t(`options.hints.${option.kind === 'choice' ? String(value) : name}`)
+    const hint = props.held?.[name] ?? findLabel(OPTION_HINTS, option.kind === 'choice' ? String(value) : name)
     return {
       name,
       option,
       value,
-      label: t(`options.names.${name}`),
+      label: labelIn(OPTION_NAME_LABELS, name),
       hint,
       isHeld: props.disabled || props.held?.[name] !== undefined,
     }
   }),
 )
 const counts = computed(() => [
-  { value: 0, text: t('options.majority') },
+  { value: 0, text: tr`Majority` },
   ...props.members.map((_, at) => ({ value: at + 1, text: String(at + 1) })),
 ])
 const mayQuorumsBeDisjoint = computed(
@@ -73,7 +74,9 @@ const change = (name: OptionName, value: OptionValue | null): void => {
         v-if="option.kind === 'choice'"
         :model-value="String(value)"
         :label="label"
-        :options="option.choices.map((choice) => ({ value: choice, text: t(`options.ways.${choice}`) }))"
+        :options="
+          option.choices.map((choice) => ({ value: choice, text: findLabel(OPTION_WAY_LABELS, choice) ?? choice }))
+        "
         :disabled="isHeld"
         @update:model-value="change(name, $event)"
       />
@@ -97,7 +100,7 @@ const change = (name: OptionName, value: OptionValue | null): void => {
         :min="option.min / scaleOf(option.unit)"
         :max="option.max / scaleOf(option.unit)"
         :step="option.min / scaleOf(option.unit)"
-        :unit="t(`options.units.${option.unit}`)"
+        :unit="findLabel(OPTION_UNIT_LABELS, option.unit)"
         :disabled="isHeld"
         @update:model-value="change(name, $event && $event * scaleOf(option.unit))"
       />
@@ -110,6 +113,8 @@ const change = (name: OptionName, value: OptionValue | null): void => {
         @update:model-value="change(name, $event)"
       />
     </Field>
-    <Notice v-if="mayQuorumsBeDisjoint" severity="warning">{{ t('options.setsApart', { n: members.length }) }}</Notice>
+    <Notice v-if="mayQuorumsBeDisjoint" severity="warning">{{
+      tr`R + W is not greater than ${members.length}: a read may miss a write, so strong and causal requests are rejected.`
+    }}</Notice>
   </div>
 </template>

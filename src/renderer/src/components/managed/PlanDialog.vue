@@ -3,12 +3,12 @@
  * Confirms a change to a cluster: shows its effect, the fault tolerance before and after, and any reason for refusal.
  */
 import { ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { Failure, Result } from '#core/base'
 import { ConfirmDialog, FailureNotice, Notice } from '../../ui'
 import { useFailureFormatter } from '../../composables/failure/useFailureFormatter'
 import { failureTextWithDetail } from '../../composables/failure/messages'
 import { useToasts } from '../../composables/toasts/toasts'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{
   title: string
@@ -28,7 +28,6 @@ const props = defineProps<{
   done: (value: Value) => string
 }>()
 const emit = defineEmits<{ close: [] }>()
-const { t } = useI18n({ useScope: 'global' })
 const toasts = useToasts()
 const formatFailure = useFailureFormatter()
 const busy = ref(false)
@@ -65,7 +64,7 @@ async function confirmed(): Promise<void> {
     <FailureNotice v-if="refused" :words="formatFailure(refused)" />
     <table v-else-if="tolerates?.length" class="standing">
       <caption class="visually-hidden">
-        {{ t('lab.members.tolerates') }}
+        {{ tr`Failures tolerated` }}
       </caption>
       <thead>
         <tr>
@@ -75,14 +74,14 @@ async function confirmed(): Promise<void> {
       </thead>
       <tbody>
         <tr>
-          <th scope="row">{{ t('lab.members.tolerates') }}</th>
+          <th scope="row">{{ tr`Failures tolerated` }}</th>
           <td
             v-for="({ canLose, when }, i) of tolerates"
             :key="when"
             class="figure"
             :class="{ worse: i > 0 && canLose < (tolerates[0]?.canLose ?? 0) }"
           >
-            {{ canLose < 0 ? t('lab.members.stopped') : canLose }}
+            {{ canLose < 0 ? tr`Writes have stopped` : canLose }}
           </td>
         </tr>
       </tbody>

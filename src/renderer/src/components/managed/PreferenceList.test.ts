@@ -1,17 +1,9 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
-import { createI18n } from 'vue-i18n'
 import PreferenceList from './PreferenceList.vue'
 
-const i18n = createI18n({
-  legacy: false,
-  locale: 'en',
-  missingWarn: false,
-  fallbackWarn: false,
-  messages: { en: { options: { preferred: '{name}, choice {place}', names: { prefer: 'Preferred leaders' } } } },
-})
 const show = (chosen: readonly string[], members: readonly string[] = ['n1', 'n2', 'n3']) =>
-  mount(PreferenceList, { props: { modelValue: chosen, members, max: 7 }, global: { plugins: [i18n] } })
+  mount(PreferenceList, { props: { modelValue: chosen, members, max: 7 } })
 const button = (list: ReturnType<typeof show>, name: string) =>
   list.findAll('button').find((each) => each.text().endsWith(name))
 
@@ -21,9 +13,9 @@ it('says of each member whether and where it was chosen', () => {
   expect(
     list.findAll('button').map((each) => [each.attributes('aria-label'), each.attributes('aria-pressed')]),
   ).toEqual([
-    ['n1, choice 2', 'true'],
+    ['n1, priority 2', 'true'],
     ['n2', 'false'],
-    ['n3, choice 1', 'true'],
+    ['n3, priority 1', 'true'],
   ])
 })
 
@@ -36,7 +28,7 @@ it('puts who is pressed last, and leaves out who is pressed again', async () => 
 
 it('keeps an order that was set elsewhere, with names that are no members', async () => {
   const list = show(['n8', 'n2'])
-  expect(button(list, 'n8')?.attributes('aria-label')).toBe('n8, choice 1')
+  expect(button(list, 'n8')?.attributes('aria-label')).toBe('n8, priority 1')
   await button(list, 'n1')?.trigger('click')
   expect(list.emitted('update:modelValue')).toEqual([[['n8', 'n2', 'n1']]])
 })

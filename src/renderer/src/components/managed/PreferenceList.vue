@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Selects preferred leaders: click members in order of preference, and again to deselect. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
+import { tr } from '../../ui/i18n'
 
 const chosen = defineModel<readonly string[]>({ required: true })
 const props = defineProps<{
@@ -9,7 +9,6 @@ const props = defineProps<{
   /** Maximum number of selected members. */ max: number
   disabled?: boolean
 }>()
-const { t } = useI18n({ useScope: 'global' })
 
 /** Includes preferred names that are not members yet, so that they can be seen and deselected. */
 const names = computed(() => [...props.members, ...chosen.value.filter((name) => !props.members.includes(name))])
@@ -19,12 +18,11 @@ const isFull = computed(() => chosen.value.length >= props.max)
 function press(name: string): void {
   chosen.value = priorityOf(name) > 0 ? chosen.value.filter((each) => each !== name) : [...chosen.value, name]
 }
-const labelOf = (name: string): string =>
-  priorityOf(name) > 0 ? t('options.preferred', { name, place: priorityOf(name) }) : name
+const labelOf = (name: string): string => (priorityOf(name) > 0 ? tr`${name}, priority ${priorityOf(name)}` : name)
 </script>
 
 <template>
-  <div class="preference" role="group" :aria-label="t('options.names.prefer')">
+  <div class="preference" role="group" :aria-label="tr`Preferred leaders`">
     <button
       v-for="name of names"
       :key="name"

@@ -1,14 +1,14 @@
 <script setup lang="ts">
 /** One button that kills the sandbox's leader, and then brings it back. While it is visible, there is light traffic. */
 import { computed, onScopeDispose, ref, watchEffect } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Play, Zap } from 'lucide-vue-next'
 import { useConnection, useConsole, useDerivation } from '../../composables'
 import { useManagedCluster } from '../../composables/managed/useManagedCluster'
 import { Button } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ clusterId: string }>()
-const [{ t }, client, derivation] = [useI18n(), useConsole(), useDerivation(() => props.clusterId)]
+const [client, derivation] = [useConsole(), useDerivation(() => props.clusterId)]
 const { state, canAct, busy, node } = useManagedCluster(props.clusterId)
 const connection = useConnection()
 const killedId = computed(() => state.value?.nodes.find((each) => each.state === 'killed')?.nodeId)
@@ -36,6 +36,6 @@ watchEffect((onCleanup) => {
     @press="targetId && node(targetId, killedId ? 'start' : 'kill')"
   >
     <template #icon><component :is="killedId ? Play : Zap" :size="13" aria-hidden="true" /></template>
-    {{ killedId ? t('sandbox.bringBack', { name: killedId }) : t('sandbox.killLeader') }}
+    {{ killedId ? tr`Bring ${killedId} back` : tr`Kill the leader` }}
   </Button>
 </template>

@@ -1,16 +1,15 @@
 <script setup lang="ts">
 /** The heading of the Learn pages, with the links between them. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
+import { tr } from '../../ui/i18n'
 import PageLinks from './PageLinks.vue'
 
-const { t } = useI18n()
 const route = useRoute()
 const links = computed(() =>
-  Object.entries({ theory: 'shell.rail.theory', simulator: 'simulator.title' }).map(([name, key]) => ({
+  Object.entries({ theory: tr`Theory`, simulator: tr`Simulator` }).map(([name, text]) => ({
     name,
-    text: t(key),
+    text,
     to: `/${name}`,
     isCurrent: route.name === name,
   })),
@@ -19,8 +18,8 @@ const links = computed(() =>
 
 <template>
   <div class="learn">
-    <h1>{{ t('navigation.learn') }}</h1>
-    <PageLinks variant="views" :label="t('navigation.learn')" :links="links" />
+    <h1>{{ tr`Learn` }}</h1>
+    <PageLinks variant="views" :label="tr`Learn`" :links="links" />
   </div>
 </template>
 

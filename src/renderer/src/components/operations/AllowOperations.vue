@@ -1,15 +1,14 @@
 <script setup lang="ts">
 /** Says that a plan's clusters are read-only, and lets their admin change that in place. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { ok, type Result } from '#core/base'
 import { useAccess, useClusters, useConsole, useFailureFormatter, useOperations, useRequest } from '../../composables'
 import { Button, FailureNotice, Notice } from '../../ui'
+import { tr } from '../../ui/i18n'
 import DeclaredBadge from '../config/DeclaredBadge.vue'
 
 const props = defineProps<{ clusterIds: readonly string[]; title: string }>()
 const emit = defineEmits<{ changed: [] }>()
-const { t } = useI18n()
 const access = useAccess()
 const client = useConsole()
 const clusters = useClusters()
@@ -30,12 +29,14 @@ const { run, busy, failure } = useRequest(async (): Promise<Result<unknown>> => 
 
 <template>
   <Notice :title="title">
-    {{ t(changeable.length > 0 ? 'operate.readOnly.text' : 'operate.readOnly.needsAdmin') }}
+    {{
+      changeable.length > 0
+        ? tr`To apply a plan, allow operations. You can make the cluster read-only again in the operation settings.`
+        : tr`An admin must allow operations first.`
+    }}
     <template #actions>
       <DeclaredBadge v-if="clusterIds.some((id) => clusters.isDeclared(id))" />
-      <Button v-if="changeable.length > 0" size="s" :busy="busy" @press="run()">{{
-        t('operate.readOnly.allow')
-      }}</Button>
+      <Button v-if="changeable.length > 0" size="s" :busy="busy" @press="run()">{{ tr`Allow operations` }}</Button>
     </template>
   </Notice>
   <FailureNotice v-if="failure" :words="formatFailure(failure)" />

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The foot of the dialog while planning: what stands in the way, the reason and confirmation, and the buttons. */
 import { computed, onScopeDispose, ref, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { personOf } from '#contract/approvals'
 import { isDecision } from '#contract/plans'
 import { keysOf, useFailureFormatter, useFormat } from '../../composables'
@@ -9,6 +8,7 @@ import { useOperationSettings } from '../../composables/operations/useOperationS
 import { useApprovals } from '../../composables/operations/useApprovals'
 import type { Planning } from '../../composables/operations/usePlanning'
 import { Button, FailureNotice, Field, KeyHint, Notice, TextInput } from '../../ui'
+import { tr } from '../../ui/i18n'
 import AllowOperations from './AllowOperations.vue'
 import ExplanationNotice from './ExplanationNotice.vue'
 import SetupButtons from './SetupButtons.vue'
@@ -16,7 +16,6 @@ import SetupButtons from './SetupButtons.vue'
 const props = defineProps<{ clusterId: string; planning: Planning }>()
 const emit = defineEmits<{ close: []; settings: [] }>()
 const REASON_CHARACTERS_MAX = 1_000
-const { t } = useI18n()
 const format = useFormat()
 const formatFailure = useFailureFormatter()
 const { settings, failure: modeFailure, reload } = useOperationSettings(props.clusterId)
@@ -39,12 +38,13 @@ const awaitsApproval = computed(() => plan.value?.needsApproval === true && !app
 const canApply = computed(() => isApplicable.value && !isReadOnly.value && isConfirmed.value && !awaitsApproval.value)
 const status = computed(() => {
   const { isPlanning, isApplying, isExpired, isCurrent } = props.planning
-  if (isPlanning || isApplying) return t(isPlanning ? 'operate.apply.planning' : 'operate.apply.applying')
+  if (isPlanning || isApplying)
+    return isPlanning ? tr`Querying the members. This changes nothing.` : tr`Checking the conditions again…`
   if (plan.value === null) return ''
-  if (!isCurrent) return t(isExpired ? 'operate.apply.expired' : 'operate.apply.outdated')
+  if (!isCurrent) return isExpired ? tr`This plan has expired. Plan again.` : tr`This plan is out of date. Plan again.`
   return plan.value.canApply
-    ? t('operate.apply.validUntil', { when: format.value.clock(plan.value.expiresAtMs) })
-    : t('operate.apply.blocked')
+    ? tr`Nothing has changed yet. The plan is valid until ${format.value.clock(plan.value.expiresAtMs)}.`
+    : tr`This plan cannot be applied: a condition is not met, or could not be verified.`
 })
 
 async function apply(): Promise<void> {
@@ -84,21 +84,26 @@ onScopeDispose(() => window.removeEventListener('keydown', onKey, true))
       </SetupButtons>
     </template>
     <FailureNotice v-if="failure" :words="formatFailure(failure)" />
-    <Notice v-if="approver">{{ t('approvals.approvedBy', { name: personOf(approver) }) }}</Notice>
-    <Notice v-else-if="plan && isApplicable && awaitsApproval" :title="t('approvals.pending')"
-      >{{ t('approvals.needed') }} <code>quorate approve {{ plan.id }}</code></Notice
+    <Notice v-if="approver">{{ tr`Approved by ${personOf(approver)}` }}</Notice>
+    <Notice v-else-if="plan && isApplicable && awaitsApproval" :title="tr`Awaiting approval`"
+      >{{ tr`Somebody else must approve this plan, either in the Operations tab or by running this command:` }}
+      <code>quorate approve {{ plan.id }}</code></Notice
     >
     <AllowOperations
       v-if="asksMode"
       :cluster-ids="[clusterId]"
-      :title="t('operate.readOnly.title')"
+      :title="tr`This cluster is read-only.`"
       @changed="planning.makePlan()"
     />
     <div v-else-if="plan?.canApply" class="fields">
-      <Field :label="t('operate.apply.reason')">
-        <TextInput v-model="reason" :maxlength="REASON_CHARACTERS_MAX" :placeholder="t('operate.apply.reasonHint')" />
+      <Field :label="tr`Reason`">
+        <TextInput
+          v-model="reason"
+          :maxlength="REASON_CHARACTERS_MAX"
+          :placeholder="tr`Optional; recorded in the audit log`"
+        />
       </Field>
-      <Field v-if="plan.needsConfirmation" :label="t('ui.typeToConfirm', { name: plan.clusterName })">
+      <Field v-if="plan.needsConfirmation" :label="tr`Type “${plan.clusterName}” to confirm`">
         <TextInput ref="confirmation" v-model="typedName" mono @enter="apply" />
       </Field>
     </div>
@@ -107,15 +112,15 @@ onScopeDispose(() => window.removeEventListener('keydown', onKey, true))
         status
       }}</span>
       <Button v-if="plan?.canApply === false" variant="quiet" @press="emit('settings')">{{
-        t('operate.openSettings')
+        tr`Operation settings`
       }}</Button>
-      <Button @press="emit('close')">{{ t('ui.close') }}</Button>
+      <Button @press="emit('close')">{{ tr`Close` }}</Button>
       <Button
         :variant="isApplicable || planning.isPlanning ? 'default' : 'primary'"
         :disabled="!planning.canPlan"
         :busy="planning.isPlanning"
         @press="planning.makePlan()"
-        >{{ t(plan ? 'operate.apply.planAgain' : 'operate.apply.plan') }}</Button
+        >{{ plan ? tr`Plan again` : tr`Plan` }}</Button
       >
       <Button
         :variant="plan?.risk === 'can-lose-data' ? 'danger' : 'primary'"
@@ -123,7 +128,7 @@ onScopeDispose(() => window.removeEventListener('keydown', onKey, true))
         :busy="planning.isApplying"
         aria-keyshortcuts="Control+Enter Meta+Enter"
         @press="apply"
-        >{{ t('operate.apply.apply') }}</Button
+        >{{ tr.context('operate')`Apply` }}</Button
       >
       <KeyHint keys="Mod+Enter" />
     </div>

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** A button that opens the plan of recommended settings. It is omitted for a user who may not operate the cluster. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { Assignment } from '#contract/plans'
 import { useAccess, useOperations } from '../../composables'
 import { Button } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ clusterId: string; settings: readonly Assignment[]; primary?: boolean }>()
-const [{ t }, access, operations] = [useI18n(), useAccess(), useOperations()]
+const [access, operations] = [useAccess(), useOperations()]
 const summary = computed(() => {
   const [first = '', ...others] = props.settings.map(({ name, value }) => `${name} = ${value || "''"}`)
   return others.length > 0 ? `${first} +${others.length}` : first
@@ -20,6 +20,6 @@ const summary = computed(() => {
     size="s"
     :variant="primary ? 'primary' : 'default'"
     @press="operations.plan(clusterId, 'set', { settings: settings.map((each) => ({ ...each })) })"
-    >{{ t('operate.plan.applySettings', { settings: summary }) }}</Button
+    >{{ tr`Apply ${summary}…` }}</Button
   >
 </template>

@@ -1,17 +1,16 @@
 <script setup lang="ts">
 /** A command of a plan, with the member that gets it, or the SSH host in whose shell it runs. */
-import { useI18n } from 'vue-i18n'
 import { SquareTerminal } from 'lucide-vue-next'
 import { CopyButton } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 defineProps<{ command: string; member?: string; host?: string; canCopy?: boolean }>()
-const { t } = useI18n()
 </script>
 
 <template>
   <div class="command">
     <span v-if="host !== undefined" class="shell"
-      ><SquareTerminal :size="13" aria-hidden="true" />{{ t('operate.plan.shell', { host }) }}</span
+      ><SquareTerminal :size="13" aria-hidden="true" />{{ tr`Runs in a shell on ${host}` }}</span
     >
     <small v-else-if="member !== undefined">{{ member }}</small>
     <pre>{{ command }}</pre>

@@ -1,11 +1,10 @@
 <script setup lang="ts">
 /** Shows what happened and what to do about it. */
 import type { Explanation } from '#contract/plans'
-import { useTranslation } from '../../composables'
 import { Notice } from '../../ui'
+import { translate } from '../../ui/i18n'
 
 withDefaults(defineProps<{ explanation: Explanation; severity?: 'warning' | 'critical' }>(), { severity: 'warning' })
-const translate = useTranslation()
 </script>
 
 <template>

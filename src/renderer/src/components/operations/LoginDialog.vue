@@ -1,15 +1,16 @@
 <script setup lang="ts">
 /** Sets or removes the operator login or the replication login. */
 import { reactive, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useClusters, useConsole, useEngines } from '../../composables'
+import { OPERATION_LOGIN_HINTS, OPERATION_LOGIN_TITLES } from '../../composables/labels/operations'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import { Button, ConfirmDialog, Field, TextInput } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
 import FormDialog from '../editing/FormDialog.vue'
+import { OPERATION_ERASING_LABELS } from './labels'
 
 const props = defineProps<{ clusterId: string; login: 'operator' | 'replication'; user: string | null }>()
 const emit = defineEmits<{ close: []; saved: [] }>()
-const { t } = useI18n()
 const client = useConsole()
 const kind = useClusters().byId(props.clusterId)?.kind
 const { defaultUser, tokenVariable } = useEngines().value.find(({ id }) => id === kind) ?? {}
@@ -32,30 +33,28 @@ function submit() {
 
 <template>
   <FormDialog
-    :title="t(`operations.logins.${login}.title`)"
-    :description="t(`operations.logins.${login}.hint`)"
-    :action="t('operations.save')"
+    :title="labelIn(OPERATION_LOGIN_TITLES, login)"
+    :description="labelIn(OPERATION_LOGIN_HINTS, login)"
+    :action="tr`Save`"
     :disabled="form.user.trim() === ''"
     :send="submit"
     @done="emit('saved')"
     @close="emit('close')"
   >
-    <Field v-if="!tokenVariable" required :label="t('operations.logins.user')"
-      ><TextInput v-model="form.user" :maxlength="256"
-    /></Field>
+    <Field v-if="!tokenVariable" required :label="tr`User`"><TextInput v-model="form.user" :maxlength="256" /></Field>
     <Field
-      :label="t(tokenVariable ? 'operations.logins.token' : 'operations.logins.password')"
-      :hint="user === null || tokenVariable ? undefined : t('operations.logins.again')"
+      :label="tokenVariable ? tr`Token` : tr`Password`"
+      :hint="user === null || tokenVariable ? undefined : tr`The stored password will be replaced, so enter it again.`"
       ><TextInput v-model="form.password" type="password"
     /></Field>
     <template #buttons="{ run }">
-      <Button v-if="user !== null" @press="erasing = 'remove'">{{ t('operations.remove') }}</Button>
+      <Button v-if="user !== null" @press="erasing = 'remove'">{{ tr`Remove` }}</Button>
       <ConfirmDialog
         v-if="erasing"
         open
-        :title="t('resources.erase.title')"
-        :description="t('resources.erase.text')"
-        :confirm="t(`operations.${erasing}`)"
+        :title="tr`Delete the stored secret?`"
+        :description="tr`Quorate cannot restore the secret. You would have to enter it again.`"
+        :confirm="labelIn(OPERATION_ERASING_LABELS, erasing)"
         @confirm="run(send)"
         @update:open="erasing = null"
       />

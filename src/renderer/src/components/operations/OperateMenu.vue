@@ -1,17 +1,16 @@
 <script setup lang="ts">
 /** The menu of a cluster's verbs, or of one member's. Its entries are in the command palette too. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { ChevronDown, Wrench } from 'lucide-vue-next'
 import { useAccess, useClusters, useCommands } from '../../composables'
 import { useVerbMenu } from '../../composables/operations/useVerbs'
 import { Button, DropdownMenu, type MenuEntry } from '../../ui'
+import { tr } from '../../ui/i18n'
 import StartButton from '../managed/StartButton.vue'
 
 const props = defineProps<{ clusterId: string; member?: { readonly id: string; readonly name: string } }>()
 const access = useAccess()
-const { t } = useI18n()
 const router = useRouter()
 const clusters = useClusters()
 const verbs = useVerbMenu(props.clusterId, () => props.member?.id ?? null)
@@ -24,7 +23,7 @@ const entries = computed<readonly MenuEntry[]>(() => [
   ...verbs.entries.value,
   ...(props.member || !access.can('operate', props.clusterId)
     ? []
-    : [{ id: SETTINGS, text: t('operate.openSettings'), separatorBefore: verbs.entries.value.length > 0 }]),
+    : [{ id: SETTINGS, text: tr`Operation settings`, separatorBefore: verbs.entries.value.length > 0 }]),
 ])
 
 function choose(id: string): void {
@@ -36,7 +35,7 @@ useCommands(() =>
     id: `operate.${props.member?.id ?? ''}.${id}`,
     text,
     group: props.member?.name ?? clusters.byId(props.clusterId)?.name ?? '',
-    words: t('operate.menu'),
+    words: tr`Operate`,
     danger,
     run: () => choose(id),
   })),
@@ -51,8 +50,7 @@ useCommands(() =>
         <Button size="s">
           <template #icon><Wrench :size="13" aria-hidden="true" /></template>
           <span class="label"
-            >{{ member ? t('operate.memberMenu', { name: member.name }) : t('operate.menu')
-            }}<ChevronDown :size="13" aria-hidden="true"
+            >{{ member ? tr`Operate on ${member.name}` : tr`Operate` }}<ChevronDown :size="13" aria-hidden="true"
           /></span>
         </Button>
       </template>

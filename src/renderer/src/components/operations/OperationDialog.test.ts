@@ -1,15 +1,13 @@
 import { DOMWrapper, flushPromises, mount, type VueWrapper } from '@vue/test-utils'
 import { createPinia } from 'pinia'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { h, type App, type Plugin } from 'vue'
-import { createI18n } from 'vue-i18n'
+import { h, type App } from 'vue'
 import { createMemoryHistory, createRouter } from 'vue-router'
 import type { OfferedVerb, Plan, PlanCondition, Run } from '#contract/plans'
 import { fail, ok, remedy } from '#core/base'
 import { provideConsole, useToasts } from '../../composables'
 import type { OperationRequest } from '../../composables/operations/operations'
-import { ENGLISH_UI_MESSAGES, UiRoot } from '../../ui'
-import messages from './messages.en'
+import { UiRoot } from '../../ui'
 import OperationDialog from './OperationDialog.vue'
 
 const text = (en: string) => ({ en, 'zh-CN': en })
@@ -115,20 +113,12 @@ describe('the operation dialog', () => {
         return () => undefined
       },
     } as unknown as Parameters<typeof provideConsole>[1]
-    const i18n = createI18n({ legacy: false, messages: { 'en-US': { ...messages, ui: ENGLISH_UI_MESSAGES } } })
     const router = createRouter({ history: createMemoryHistory(), routes: [{ path: '/', component: {} }] })
     const dialog = () => h(OperationDialog, { request: { clusterId: 'c1', verb: VERB.id, preset: {}, ...request } })
     wrapper = mount(UiRoot, {
       slots: { default: dialog },
       attachTo: document.body,
-      global: {
-        plugins: [
-          { install: (app: App) => provideConsole(app, client) },
-          createPinia(),
-          i18n as unknown as Plugin,
-          router,
-        ],
-      },
+      global: { plugins: [{ install: (app: App) => provideConsole(app, client) }, createPinia(), router] },
     })
     await flushPromises()
   }

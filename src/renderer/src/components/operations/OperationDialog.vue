@@ -4,19 +4,12 @@
  * `useOperations().plan` or `.show`.
  */
 import { computed, nextTick, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import {
-  useClusters,
-  useConsole,
-  useFailureFormatter,
-  useOperations,
-  useRequest,
-  useTranslation,
-} from '../../composables'
+import { useClusters, useConsole, useFailureFormatter, useOperations, useRequest } from '../../composables'
 import type { OperationRequest } from '../../composables/operations/operations'
 import { usePlanning } from '../../composables/operations/usePlanning'
 import { Button, Dialog, FailureNotice, LoadingState, Notice } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
 import ApplyBar from './ApplyBar.vue'
 import ExplanationNotice from './ExplanationNotice.vue'
 import NewReplicaNotice from './NewReplicaNotice.vue'
@@ -29,8 +22,6 @@ import VerbForm from './VerbForm.vue'
 
 const props = defineProps<{ request: OperationRequest }>()
 const emit = defineEmits<{ close: [] }>()
-const { t } = useI18n()
-const translate = useTranslation()
 const formatFailure = useFailureFormatter()
 const router = useRouter()
 const client = useConsole()
@@ -70,7 +61,7 @@ watch(
 const cluster = computed(() => clusters.byId(clusterId))
 const title = computed(() => {
   const name = run.value?.plan.title ?? verb.value?.title
-  return [name ? translate(name) : t('operate.menu'), cluster.value?.name].filter(Boolean).join(' · ')
+  return [name ? translate(name) : tr`Operate`, cluster.value?.name].filter(Boolean).join(' · ')
 })
 function openSettings(): void {
   emit('close')
@@ -97,10 +88,12 @@ function openSettings(): void {
       />
       <RunProgress v-if="run" :run="run" @leave="emit('close')" />
       <FailureNotice v-else-if="failure" :words="formatFailure(failure)">
-        <template #actions><Button size="s" @press="load">{{ t('ui.retry') }}</Button></template>
+        <template #actions><Button size="s" @press="load">{{ tr`Try again` }}</Button></template>
       </FailureNotice>
       <LoadingState v-else-if="verbs === null" />
-      <Notice v-else-if="verb === null" severity="warning">{{ t('operate.noSuchVerb') }}</Notice>
+      <Notice v-else-if="verb === null" severity="warning">{{
+        tr`This operation is not available for this cluster.`
+      }}</Notice>
       <SetupButtons
         v-else-if="verb.whyNot"
         v-slot="{ advice }"
@@ -143,7 +136,7 @@ function openSettings(): void {
     </div>
     <template #foot>
       <RunActions v-if="run" :run="run" :suggested="request.suggested"
-        ><Button @press="emit('close')">{{ t('ui.close') }}</Button></RunActions
+        ><Button @press="emit('close')">{{ tr`Close` }}</Button></RunActions
       >
       <ApplyBar
         v-else-if="verb?.whyNot === null"
@@ -153,8 +146,8 @@ function openSettings(): void {
         @settings="openSettings"
       />
       <template v-else>
-        <Button v-if="verb" @press="openSettings">{{ t('operate.openSettings') }}</Button>
-        <Button @press="emit('close')">{{ t('ui.close') }}</Button>
+        <Button v-if="verb" @press="openSettings">{{ tr`Operation settings` }}</Button>
+        <Button @press="emit('close')">{{ tr`Close` }}</Button>
       </template>
     </template>
   </Dialog>

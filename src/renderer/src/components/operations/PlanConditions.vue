@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** The conditions of a plan: the open ones with their reason and remedy, then the met ones, folded. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { PlanCondition } from '#contract/plans'
-import { useTranslation } from '../../composables'
 import { isReadOnly } from '../../composables/operations/form'
 import { Badge, Checkbox } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
+import { STATUS_LABELS } from './labels'
 import ScriptText from './ScriptText.vue'
 import SetupButtons from './SetupButtons.vue'
 import StatusMark from './StatusMark.vue'
@@ -13,8 +13,6 @@ import StatusMark from './StatusMark.vue'
 /** Without `waived`, the waivers cannot be changed. With a cluster, what a condition lacks can be set up. */
 const props = defineProps<{ conditions: readonly PlanCondition[]; waived?: readonly string[]; clusterId?: string }>()
 const emit = defineEmits<{ waive: [code: string, isWaived: boolean]; changed: [] }>()
-const { t } = useI18n()
-const translate = useTranslation()
 const clusterOf = (condition: PlanCondition): string | undefined => condition.clusterId ?? props.clusterId
 const met = computed(() => props.conditions.filter(({ status }) => status === 'met'))
 const open = computed(() =>
@@ -31,7 +29,7 @@ const TONES = { met: 'ok', 'not-met': 'lost', unknown: 'risk', waived: 'unknown'
 
 <template>
   <section v-if="conditions.length > 0" class="conditions">
-    <h3 v-if="open.length > 0">{{ t('operate.plan.conditions') }}</h3>
+    <h3 v-if="open.length > 0">{{ tr`Outstanding conditions` }}</h3>
     <ul v-if="open.length > 0" class="open">
       <li
         v-for="({ code, text, status, shown, reason, canWaive, onlyWarns, command, cluster }, at) of open"
@@ -41,7 +39,7 @@ const TONES = { met: 'ok', 'not-met': 'lost', unknown: 'risk', waived: 'unknown'
         <div>
           <p>
             <b>{{ translate(text) }}</b>
-            <Badge :tone="TONES[shown]" aria-hidden="true">{{ t(`operate.statuses.${shown}`) }}</Badge>
+            <Badge :tone="TONES[shown]" aria-hidden="true">{{ labelIn(STATUS_LABELS, shown) }}</Badge>
           </p>
           <p v-if="reason">{{ translate(reason.message) }}</p>
           <SetupButtons
@@ -55,27 +53,27 @@ const TONES = { met: 'ok', 'not-met': 'lost', unknown: 'risk', waived: 'unknown'
             <p class="advice">{{ translate(advice) }}</p>
           </SetupButtons>
           <p v-else-if="reason?.advice" class="advice">{{ translate(reason.advice) }}</p>
-          <ScriptText v-if="command" :label="t('operate.plan.probe')" :script="command" />
+          <ScriptText v-if="command" :label="tr`Checked with a read-only shell command`" :script="command" />
           <template v-if="waived && status === 'unknown' && !onlyWarns">
             <Checkbox
               v-if="canWaive"
               :model-value="waived.includes(code)"
-              :label="t('operate.plan.waive')"
+              :label="tr`Proceed without this check`"
               @update:model-value="emit('waive', code, $event)"
             />
-            <p v-else class="faint">{{ t('operate.plan.cannotWaive') }}</p>
+            <p v-else class="faint">{{ tr`This condition cannot be waived.` }}</p>
           </template>
         </div>
       </li>
     </ul>
     <details v-if="met.length > 0">
-      <summary>{{ t('operate.plan.met', { met: met.length, all: conditions.length }) }}</summary>
+      <summary>{{ tr`${met.length} of ${conditions.length} conditions met` }}</summary>
       <ul>
         <li v-for="({ code, text, command }, at) of met" :key="`${code} ${at}`">
           <StatusMark status="met" />
           <div>
             <p>{{ translate(text) }}</p>
-            <ScriptText v-if="command" :label="t('operate.plan.probe')" :script="command" />
+            <ScriptText v-if="command" :label="tr`Checked with a read-only shell command`" :script="command" />
           </div>
         </li>
       </ul>

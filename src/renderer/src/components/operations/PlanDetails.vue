@@ -1,9 +1,8 @@
 <script setup lang="ts">
 /** A plan, as the user reviews it before applying it. */
-import { useI18n } from 'vue-i18n'
 import type { Plan } from '#contract/plans'
-import { useTranslation } from '../../composables'
 import { memberNameIn } from '../../composables/operations/runs'
+import { tr, translate } from '../../ui/i18n'
 import PlanConditions from './PlanConditions.vue'
 import PlanImpact from './PlanImpact.vue'
 import PlanSettings from './PlanSettings.vue'
@@ -12,8 +11,6 @@ import PlanSummary from './PlanSummary.vue'
 
 defineProps<{ plan: Plan; waived: readonly string[]; offersSetup?: boolean }>()
 const emit = defineEmits<{ waive: [code: string, isWaived: boolean]; changed: [] }>()
-const { t } = useI18n()
-const translate = useTranslation()
 </script>
 
 <template>
@@ -21,12 +18,7 @@ const translate = useTranslation()
     <div>
       <PlanSummary :plan="plan" />
       <p v-if="plan.candidate?.why" class="why">
-        {{
-          t('operate.plan.why', {
-            name: memberNameIn(plan, plan.candidate.memberId),
-            why: translate(plan.candidate.why),
-          })
-        }}
+        {{ tr`Why ${memberNameIn(plan, plan.candidate.memberId)}: ${translate(plan.candidate.why)}` }}
       </p>
     </div>
     <PlanSettings :plan="plan" />
@@ -41,7 +33,7 @@ const translate = useTranslation()
     </PlanImpact>
     <PlanSteps :plan="plan" />
     <section>
-      <h3>{{ t('operate.plan.undo') }}</h3>
+      <h3>{{ tr`How to undo it` }}</h3>
       <p class="undo">{{ translate(plan.undo) }}</p>
     </section>
   </div>

@@ -1,17 +1,16 @@
 <script setup lang="ts">
 /** What a plan costs: write pause, data loss, fault tolerance and the next failover. The slot precedes its warnings. */
-import { useI18n } from 'vue-i18n'
 import { pauseRollsBack, type Plan } from '#contract/plans'
 import { recommendedBy } from '#core/base'
-import { useFormat, useTranslation } from '../../composables'
+import { useFormat } from '../../composables'
 import { Notice } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
 import ApplySettingsButton from './ApplySettingsButton.vue'
+import { PLAN_PHASE_LABELS } from './labels'
 import PlanFailover from './PlanFailover.vue'
 
 defineProps<{ plan: Plan; offersSettings?: boolean }>()
 const PHASES = ['now', 'during', 'after'] as const
-const { t } = useI18n()
-const translate = useTranslation()
 const format = useFormat()
 </script>
 
@@ -19,34 +18,34 @@ const format = useFormat()
   <PlanFailover :plan="plan" />
   <dl class="impact">
     <div>
-      <dt>{{ t('operate.plan.pause') }}</dt>
+      <dt>{{ tr`Write pause` }}</dt>
       <dd v-if="plan.pause">
-        <b>{{ t('operate.plan.about', { span: format.exact(plan.pause.expectedMs) }) }}</b>
+        <b>{{ tr`About ${format.exact(plan.pause.expectedMs)}` }}</b>
         <small v-if="pauseRollsBack(plan)">{{
-          t('operate.plan.budget', { span: format.exact(plan.pause.budgetMs) })
+          tr`Rolls back after ${format.exact(plan.pause.budgetMs)}, provided the console is still connected`
         }}</small>
-        <small v-else>{{ t('operate.plan.noRollback') }}</small>
+        <small v-else>{{ tr`The console cannot roll this pause back` }}</small>
       </dd>
-      <dd v-else><b>{{ t('operate.plan.none') }}</b></dd>
+      <dd v-else><b>{{ tr.context('operate')`None` }}</b></dd>
     </div>
     <div>
-      <dt>{{ t('operate.plan.loss') }}</dt>
-      <dd><b :class="{ lost: plan.loss }">{{ t(plan.loss ? 'operate.plan.possible' : 'operate.plan.none') }}</b></dd>
+      <dt>{{ tr`Data loss` }}</dt>
+      <dd><b :class="{ lost: plan.loss }">{{ plan.loss ? tr`Possible` : tr.context('operate')`None` }}</b></dd>
     </div>
     <div>
-      <dt>{{ t('operate.plan.tolerates') }}</dt>
+      <dt>{{ tr`Failures tolerated` }}</dt>
       <dd class="phases">
         <span v-for="phase of PHASES" :key="phase">
-          <b :class="{ risk: (plan.tolerates[phase] ?? 1) <= 0 }">{{ plan.tolerates[phase] ?? t('ui.unknown') }}</b>
-          <small>{{ t(`operate.plan.phases.${phase}`) }}</small>
+          <b :class="{ risk: (plan.tolerates[phase] ?? 1) <= 0 }">{{ plan.tolerates[phase] ?? tr`Unknown` }}</b>
+          <small>{{ labelIn(PLAN_PHASE_LABELS, phase) }}</small>
         </span>
       </dd>
     </div>
   </dl>
-  <Notice v-if="plan.loss" severity="critical" :title="t('operate.plan.mayBeLost')">{{ translate(plan.loss) }}</Notice>
+  <Notice v-if="plan.loss" severity="critical" :title="tr`May be lost:`">{{ translate(plan.loss) }}</Notice>
   <slot />
   <Notice v-if="plan.warnings.length > 0" severity="warning">
-    <ul class="warnings" :aria-label="t('operate.plan.warnings')">
+    <ul class="warnings" :aria-label="tr`Warnings`">
       <li v-for="warning of plan.warnings" :key="warning.en">
         {{ translate(warning) }}
         <p v-if="offersSettings && recommendedBy(warning).length > 0">

@@ -1,18 +1,16 @@
 <script setup lang="ts">
 /** The steps of a plan with their commands; with `statuses`, those of its run. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { describeActivity, type MemberActivity } from '#contract/member-activity'
 import type { Plan, StepStatus } from '#contract/plans'
-import { useTranslation } from '../../composables'
 import { memberNameIn } from '../../composables/operations/runs'
 import { Badge } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
+import { PLAN_ON_FAILURE_LABELS } from './labels'
 import StatusMark from './StatusMark.vue'
 import StepCommands from './StepCommands.vue'
 
 const props = defineProps<{ plan: Plan; statuses?: readonly StepStatus[]; activity?: MemberActivity | undefined }>()
-const { t } = useI18n()
-const translate = useTranslation()
 /** In a plan for all members, by step: the member whose steps begin there. */
 const headings = computed(() =>
   props.plan.steps.map(({ memberId }, at, steps) =>
@@ -27,7 +25,7 @@ const headings = computed(() =>
 
 <template>
   <section class="q-stack tight">
-    <h3>{{ t('operate.plan.steps') }}</h3>
+    <h3>{{ tr`Steps` }}</h3>
     <ol>
       <li
         v-for="(step, at) of plan.steps"
@@ -35,15 +33,15 @@ const headings = computed(() =>
         :aria-current="statuses?.[at] === 'sent' ? 'step' : undefined"
       >
         <h4 v-if="headings[at]">{{ headings[at] }}</h4>
-        <p v-if="step.isPointOfNoReturn" class="no-return">{{ t('operate.plan.noReturn') }}</p>
+        <p v-if="step.isPointOfNoReturn" class="no-return">{{ tr`Point of no return` }}</p>
         <StatusMark v-if="statuses" :status="statuses[at] ?? 'pending'" />
         <span v-else class="number tabular" aria-hidden="true">{{ at + 1 }}</span>
         <div class="q-stack tight">
           <p class="title">
             <span>{{ translate(step.title) }}</span>
-            <Badge v-if="step.pausesWrites" tone="risk">{{ t('operate.plan.pausesWrites') }}</Badge>
-            <Badge v-if="step.resumesWrites" tone="ok">{{ t('operate.plan.resumesWrites') }}</Badge>
-            <Badge v-if="step.onFailure">{{ t(`operate.plan.onFailure.${step.onFailure}`) }}</Badge>
+            <Badge v-if="step.pausesWrites" tone="risk">{{ tr`Writes pause` }}</Badge>
+            <Badge v-if="step.resumesWrites" tone="ok">{{ tr`Writes resume` }}</Badge>
+            <Badge v-if="step.onFailure">{{ labelIn(PLAN_ON_FAILURE_LABELS, step.onFailure) }}</Badge>
           </p>
           <p v-if="activity?.step === at" class="activity tabular">{{ translate(describeActivity(activity)) }}</p>
           <StepCommands

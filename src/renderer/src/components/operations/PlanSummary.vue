@@ -2,10 +2,9 @@
 /** What a plan does. Only its first sentence is a headline. */
 import { computed } from 'vue'
 import type { Plan } from '#contract/plans'
-import { useTranslation } from '../../composables'
+import { translate } from '../../ui/i18n'
 
 const props = defineProps<{ plan: Plan }>()
-const translate = useTranslation()
 const sentences = computed(() => translate(props.plan.summary).split(/(?<=\. |。)/))
 </script>
 

@@ -1,15 +1,15 @@
 <script setup lang="ts">
 /** In the dialog of a repair: the verb that Repair chose, and the way to the others. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { OfferedVerb } from '#contract/plans'
-import { useOperations, useTranslation } from '../../composables'
+import { useOperations } from '../../composables'
 import type { OperationRequest } from '../../composables/operations/operations'
 import { isRepairVerb, REPAIR_VERBS } from '../../composables/operations/useRepair'
 import { Button } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
 
 const props = defineProps<{ request: OperationRequest; verbs: readonly OfferedVerb[]; member: string | undefined }>()
-const [{ t }, translate, operations] = [useI18n(), useTranslation(), useOperations()]
+const operations = useOperations()
 const others = computed(() =>
   REPAIR_VERBS.flatMap((wanted) => props.verbs.filter(({ id }) => id === wanted && id !== props.request.verb)),
 )
@@ -17,7 +17,7 @@ const others = computed(() =>
 
 <template>
   <p v-if="isRepairVerb(request.verb) && others.length > 0" class="q-row faint">
-    {{ t('operate.repair.others') }}
+    {{ tr`Other ways to repair:` }}
     <Button
       v-for="{ id, title, description } of others"
       :key="id"

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The buttons that cancel, continue, undo or abandon a run. The slot holds further ones. */
 import { computed, ref, shallowRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { HA_CONDITION } from '#contract/ha'
 import type { Refusal } from '#contract/operations'
 import { isRunning, needsDecision, type Run } from '#contract/plans'
@@ -18,11 +17,11 @@ import type { RunAction } from '../../composables/operations/operations'
 import { isPastPointOfNoReturn } from '../../composables/operations/runs'
 import { PREFLIGHT } from '../../composables/operations/usePlanning'
 import { Button, Checkbox, ConfirmDialog, FailureNotice } from '../../ui'
+import { tr } from '../../ui/i18n'
 import ExplanationNotice from './ExplanationNotice.vue'
 
 const props = defineProps<{ run: Run; suggested?: RunAction }>()
 const access = useAccess()
-const { t } = useI18n()
 const client = useConsole()
 const connection = useConnection()
 const operations = useOperations()
@@ -77,9 +76,11 @@ const buttonOf = (action: RunAction) => ({
   'data-first': props.suggested === action ? '' : undefined,
 })
 const note = computed(() => {
-  if (isChecking.value) return t('operate.run.checking')
+  if (isChecking.value) return tr`Checking the steps against the members’ current state…`
   if (!isRunning(props.run) || connection.state !== 'connected') return ''
-  return t(isCancelled.value ? 'operate.run.cancelling' : 'operate.run.goesOn')
+  return isCancelled.value
+    ? tr`The operation will stop at the next safe point, if there is one.`
+    : tr`The operation will continue even if you leave this view.`
 })
 </script>
 
@@ -87,31 +88,36 @@ const note = computed(() => {
   <div class="actions">
     <ExplanationNotice v-if="refusal" class="whole" :explanation="refusal" />
     <FailureNotice v-if="failure" class="whole" :words="formatFailure(failure)" />
-    <Checkbox v-if="needsWaiver" v-model="isWaived" class="whole" :label="t('operate.run.waiveElection')" />
+    <Checkbox
+      v-if="needsWaiver"
+      v-model="isWaived"
+      class="whole"
+      :label="tr`This server is isolated. I have made sure that no other server is running this operation.`"
+    />
     <!-- At the far end, so that a double click on Apply or Continue cannot cancel the run. -->
     <template v-if="run.canCancel">
       <Button v-if="isRunning(run)" v-bind="buttonOf('cancel')" @press="act('cancel')">{{
-        t(isPastPointOfNoReturn(run) ? 'operate.run.stop' : 'operate.run.cancel')
+        isPastPointOfNoReturn(run) ? tr`Stop when safe` : tr`Cancel and roll back`
       }}</Button>
-      <Button v-else :disabled="!isAllowed || pending !== null" @press="isAbandoning = true"
-        >{{ t('operate.run.abandon') }}…</Button
-      >
+      <Button v-else :disabled="!isAllowed || pending !== null" @press="isAbandoning = true">{{ tr`Abandon` }}…</Button>
     </template>
     <span class="q-grow faint">{{ note }}</span>
-    <Button v-if="run.canUndo" v-bind="buttonOf('undo')" @press="act('undo')">{{ t('operate.run.undo') }}</Button>
+    <Button v-if="run.canUndo" v-bind="buttonOf('undo')" @press="act('undo')">{{ tr`Undo` }}</Button>
     <Button
       v-if="run.canContinue"
       v-bind="buttonOf('continue')"
       :variant="needsDecision(run) ? 'primary' : 'default'"
       @press="act('continue')"
-      >{{ t('operate.run.continue') }}</Button
+      >{{ tr`Continue` }}</Button
     >
     <slot />
     <ConfirmDialog
       v-model:open="isAbandoning"
-      :title="t('operate.run.abandonTitle')"
-      :description="t('operate.run.abandonText')"
-      :confirm="t('operate.run.abandon')"
+      :title="tr`Abandon this operation?`"
+      :description="
+        tr`Quorate will send no more commands, and will leave the cluster as it is. Writes may stay paused, and changed settings will not be restored. Do this only if you will repair the cluster yourself.`
+      "
+      :confirm="tr`Abandon`"
       :busy="pending === 'cancel'"
       @confirm="act('cancel')"
     />

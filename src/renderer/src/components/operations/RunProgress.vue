@@ -1,18 +1,20 @@
 <script setup lang="ts">
 /** A run: its state, write pause, results and steps. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { activityOfRun } from '#contract/activity-periods'
 import { personOf } from '#contract/approvals'
 import { failedStepQuery } from '#contract/logs'
 import { isRunning, needsDecision, type Run } from '#contract/plans'
 import { formatBytes } from '#core/observe'
-import { useConnection, useFormat, useTranslation } from '../../composables'
+import { useConnection, useFormat } from '../../composables'
+import { RUN_STATE_LABELS } from '../../composables/labels/operations'
 import { RUN_TONES, stepsDone } from '../../composables/operations/runs'
 import { Badge, Notice, Progress } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
 import RelatedActivity from '../activity/RelatedActivity.vue'
 import ExplanationNotice from './ExplanationNotice.vue'
 import FailureLog from './FailureLog.vue'
+import { OPERATE_RECOVERY_LABELS, runOutcomeLabels } from './labels'
 import PlanConditions from './PlanConditions.vue'
 import PlanImpact from './PlanImpact.vue'
 import PlanSettings from './PlanSettings.vue'
@@ -23,8 +25,6 @@ import WritePause from './WritePause.vue'
 
 const props = defineProps<{ run: Run }>()
 defineEmits<{ leave: [] }>()
-const { t } = useI18n()
-const translate = useTranslation()
 const format = useFormat()
 const connection = useConnection()
 /** The run may have ended or been interrupted since its last update. */
@@ -33,14 +33,14 @@ const plan = computed(() => props.run.plan)
 const logQuery = computed(() => failedStepQuery(props.run))
 const copied = computed(() => {
   const { bytes = 0, totalBytes = 0 } = props.run.copied ?? {}
-  return t('operate.run.copied', { done: formatBytes(bytes), all: formatBytes(totalBytes) })
+  return tr`Copied ${formatBytes(bytes)} of about ${formatBytes(totalBytes)}`
 })
 const facts = computed(() => {
   const { operator, startedAtMs, endedAtMs, reason } = props.run
   return [
-    t('operate.run.started', { operator: personOf(operator), when: format.value.when(startedAtMs) }),
-    endedAtMs !== null && t('operate.run.took', { span: format.value.span(endedAtMs - startedAtMs) }),
-    reason !== null && t('operate.run.reason', { reason }),
+    tr`Started by ${personOf(operator)} at ${format.value.when(startedAtMs)}`,
+    endedAtMs !== null && tr`took ${format.value.span(endedAtMs - startedAtMs)}`,
+    reason !== null && tr`reason: ${reason}`,
     `ID ${plan.value.id}`,
   ]
     .filter(Boolean)
@@ -53,12 +53,12 @@ const facts = computed(() => {
     <div class="q-stack tight">
       <PlanSummary :plan="plan" />
       <p v-if="isStale" class="state" role="status">
-        <Badge tone="unknown">{{ t('ui.unknown') }}</Badge>
-        {{ t('operate.run.stale') }}
+        <Badge tone="unknown">{{ tr`Unknown` }}</Badge>
+        {{ tr`The connection to the console was lost. The steps show their last known state.` }}
       </p>
       <p v-else class="state" role="status">
-        <Badge :tone="RUN_TONES[run.state]">{{ t(`operate.states.${run.state}`) }}</Badge>
-        {{ t(`operate.outcomes.${run.state}`, { done: stepsDone(run), all: plan.steps.length }) }}
+        <Badge :tone="RUN_TONES[run.state]">{{ labelIn(RUN_STATE_LABELS, run.state) }}</Badge>
+        {{ labelIn(runOutcomeLabels({ done: stepsDone(run), all: plan.steps.length }), run.state) }}
       </p>
     </div>
     <ExplanationNotice
@@ -68,7 +68,9 @@ const facts = computed(() => {
     />
     <FailureLog v-if="logQuery" :key="logQuery.untilMs" :query="logQuery" />
     <Notice v-if="run.recovery && !isRunning(run)">{{
-      t(`operate.recovery.${run.isWatched ? run.recovery : 'none'}`)
+      run.isWatched
+        ? labelIn(OPERATE_RECOVERY_LABELS, run.recovery)
+        : tr`This console is not watching the operation, because it is not currently allowed to operate the cluster.`
     }}</Notice>
     <Notice v-for="result of run.results" :key="result.en">{{ translate(result) }}</Notice>
     <RunCheck v-if="run.check" :check="run.check" />
@@ -85,11 +87,11 @@ const facts = computed(() => {
     </div>
     <PlanSteps :plan="plan" :statuses="run.steps" :activity="isStale ? undefined : run.activity" />
     <section v-if="run.state === 'done'">
-      <h3>{{ t('operate.plan.undo') }}</h3>
+      <h3>{{ tr`How to undo it` }}</h3>
       <p>{{ translate(plan.undo) }}</p>
     </section>
     <details>
-      <summary>{{ t('operate.run.plan') }}</summary>
+      <summary>{{ tr`Impact and conditions as planned` }}</summary>
       <div class="run planned">
         <PlanSettings :plan="plan" />
         <PlanImpact :plan="plan" />

@@ -4,20 +4,20 @@
  * in words that fit.
  */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { hasRemedy, inPlace, type Translations } from '#core/base'
 import { useAccess, useClusters } from '../../composables'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import { Button } from '../../ui'
+import { labelIn } from '../../ui/i18n'
 import HostAccessButton from '../hosts/HostAccessButton.vue'
 import { useCanSetUp } from '../hosts/useCanSetUp'
 import PasswordsDialog from '../secrets/PasswordsDialog.vue'
 import { useMissingSecrets } from '../secrets/useMissingSecrets'
+import { OPERATE_ENTER_LOGIN_LABELS } from './labels'
 import LoginDialog from './LoginDialog.vue'
 
 const props = defineProps<{ clusterId: string; advice: Translations | undefined }>()
 const emit = defineEmits<{ changed: [] }>()
-const { t } = useI18n()
 const access = useAccess()
 const clusters = useClusters()
 const { settings, reload } = useOperationSettings(props.clusterId)
@@ -46,7 +46,7 @@ async function open(): Promise<void> {
 <template>
   <slot :advice="advice && (asksLogin || asksHost) ? inPlace(advice) : advice" />
   <div v-if="asksLogin || asksHost" class="q-row">
-    <Button v-if="asksLogin" size="s" @press="open">{{ t(`operate.enterLogin.${login}`) }}</Button>
+    <Button v-if="asksLogin" size="s" @press="open">{{ labelIn(OPERATE_ENTER_LOGIN_LABELS, login) }}</Button>
     <HostAccessButton v-if="asksHost" :cluster-id="clusterId" size="s" @saved="emit('changed')" />
     <PasswordsDialog v-if="isOpen && asksPasswords" @done="emit('changed')" @close="isOpen = false" />
     <LoginDialog

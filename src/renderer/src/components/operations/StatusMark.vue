@@ -1,8 +1,9 @@
 <script setup lang="ts">
 /** The status of a condition or a step, as a shape with an accessible name. */
-import { useI18n } from 'vue-i18n'
 import { Circle, CircleCheck, CircleEllipsis, CircleHelp, CircleMinus, CircleX, Undo2 } from 'lucide-vue-next'
 import type { ConditionStatus, StepStatus } from '#contract/plans'
+import { labelIn } from '../../ui/i18n'
+import { STATUS_LABELS } from './labels'
 
 defineProps<{ status: ConditionStatus | StepStatus | 'waived' }>()
 const ICONS = {
@@ -16,7 +17,6 @@ const ICONS = {
   failed: CircleX,
   undone: Undo2,
 } as const
-const { t } = useI18n()
 </script>
 
 <template>
@@ -27,7 +27,7 @@ const { t } = useI18n()
     :size="15"
     role="img"
     aria-hidden="false"
-    :aria-label="t(`operate.statuses.${status}`)"
+    :aria-label="labelIn(STATUS_LABELS, status)"
   />
 </template>
 

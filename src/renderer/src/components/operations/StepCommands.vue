@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** What a step runs. The engine's and the user's commands always show. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { commandsOf, type PlanStep } from '#contract/plans'
+import { tr } from '../../ui/i18n'
 import CommandText from './CommandText.vue'
 import ScriptText from './ScriptText.vue'
 
@@ -11,7 +11,6 @@ const props = defineProps<{
   member?: string
   canCopy?: boolean
 }>()
-const { t } = useI18n()
 const commands = computed(() => commandsOf(props.step))
 </script>
 
@@ -19,7 +18,7 @@ const commands = computed(() => commandsOf(props.step))
   <CommandText v-if="commands.shown" :command="commands.shown" :host="step.host" :member="member" :can-copy="canCopy" />
   <ScriptText
     v-if="commands.script"
-    :label="step.host ? t('operate.plan.scriptOn', { host: step.host }) : t('operate.plan.script')"
+    :label="step.host ? tr`Quorate’s script on ${step.host}` : tr`Quorate’s script`"
     :script="commands.script"
   />
 </template>

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** The fields of a verb's inputs. `commit` is emitted when the user picks a value, or presses Enter in a text field. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ClusterView } from '#contract/clusters'
 import type { Plan, VerbDescription } from '#contract/plans'
 import { siteOf } from '#contract/sites'
 import { isSubjectOf } from '#contract/verb-subjects'
 import type { TopologyNode } from '#core/observe/types'
 import { roleTextOf } from '../../composables/drawing/drawing'
+import { VERB_INPUT_LABELS } from '../../composables/labels/operations'
 import {
   canTakeOver,
   isFolded,
@@ -20,7 +20,9 @@ import {
   type TextName,
 } from '../../composables/operations/form'
 import { Checkbox, Field, Select, TextInput } from '../../ui'
+import { findLabel, labelIn, tr } from '../../ui/i18n'
 import PathInput from '../editing/PathInput.vue'
+import { FORM_ANY_LABELS, FORM_INVALID_LABELS, FORM_PLACEHOLDERS, OPERATE_FORM_LABELS } from './labels'
 import SettingFields from './SettingFields.vue'
 
 const draft = defineModel<Draft>({ required: true })
@@ -36,10 +38,9 @@ const props = defineProps<{
 const emit = defineEmits<{ commit: [] }>()
 /** The option for `all` among the members. No member has this id. */
 const ALL = '\n'
-const { t } = useI18n()
 
 const members = computed(() => props.view?.derivation.topology.nodes)
-const optionOf = (node: TopologyNode) => ({ value: node.id, text: `${node.name} · ${roleTextOf(node, new Map(), t)}` })
+const optionOf = (node: TopologyNode) => ({ value: node.id, text: `${node.name} · ${roleTextOf(node, new Map())}` })
 /** The groups that hold data; undefined if the view lacks some of them. */
 const groups = computed(() => {
   const observations = props.view?.moment.observations
@@ -61,8 +62,8 @@ function optionsOf(name: TextName) {
   const value = draft.value[name] ?? ''
   const isNeeded = isRequired(props.inputs, name)
   return [
-    { value: '', text: t(isNeeded ? 'operate.form.choose' : `operate.form.any.${name}`), disabled: isNeeded },
-    ...(name === 'member' && props.inputs.all ? [{ value: ALL, text: t('operate.form.all') }] : []),
+    { value: '', text: isNeeded ? tr`Choose…` : (findLabel(FORM_ANY_LABELS, name) ?? ''), disabled: isNeeded },
+    ...(name === 'member' && props.inputs.all ? [{ value: ALL, text: tr`All members, one at a time` }] : []),
     ...(value === '' || choices.some((each) => each.value === value) ? [] : [{ value, text: nameOf(value) }]),
     ...choices,
   ]
@@ -95,7 +96,7 @@ const switches = computed(() =>
 )
 function errorOf(name: TextName): string | null {
   const text = draft.value[name]?.trim() ?? ''
-  return text !== '' && parseField(name, text) === null ? t(`operate.form.invalid.${name}`) : null
+  return text !== '' && parseField(name, text) === null ? (findLabel(FORM_INVALID_LABELS, name) ?? null) : null
 }
 
 function pick(change: Draft): void {
@@ -124,7 +125,7 @@ const select = (name: TextName, value: string): void =>
       v-for="{ name, options } of fields"
       :key="name"
       :class="name"
-      :label="t(`operate.form.labels.${name}`)"
+      :label="labelIn(VERB_INPUT_LABELS, name)"
       :required="isRequired(inputs, name)"
       :error="errorOf(name)"
     >
@@ -139,25 +140,25 @@ const select = (name: TextName, value: string): void =>
         saves
         :model-value="draft.file ?? ''"
         :is-remote="Boolean(view && siteOf(view.moment.clusterId))"
-        :placeholder="t('operate.form.placeholders.file')"
+        :placeholder="tr`Absolute path on the console’s machine`"
         @update:model-value="draft = { ...draft, file: $event }"
         @enter="emit('commit')"
       />
       <TextInput
         v-else
         :model-value="draft[name] ?? ''"
-        :placeholder="t(`operate.form.placeholders.${name}`)"
+        :placeholder="labelIn(FORM_PLACEHOLDERS, name)"
         @update:model-value="draft = { ...draft, [name]: $event }"
         @enter="emit('commit')"
       />
     </Field>
     <details v-if="folded.length > 0" class="q-fold wide" :open="startsUnfolded">
-      <summary>{{ t('operate.form.more') }}</summary>
+      <summary>{{ tr`Host, commands and paths` }}</summary>
       <div class="form">
-        <Field v-for="name of folded" :key="name" :label="t(`operate.form.labels.${name}`)">
+        <Field v-for="name of folded" :key="name" :label="labelIn(VERB_INPUT_LABELS, name)">
           <TextInput
             :model-value="draft[name] ?? ''"
-            :placeholder="t(`operate.form.placeholders.${name === 'host' ? 'replicaHost' : name}`)"
+            :placeholder="name === 'host' ? tr`The host of the address` : labelIn(FORM_PLACEHOLDERS, name)"
             @update:model-value="draft = { ...draft, [name]: $event }"
             @enter="emit('commit')"
           />
@@ -169,7 +170,7 @@ const select = (name: TextName, value: string): void =>
       :key="name"
       class="wide"
       :model-value="draft[name] === true"
-      :label="t(`operate.form.${name}`)"
+      :label="labelIn(OPERATE_FORM_LABELS, name)"
       @update:model-value="pick({ [name]: $event })"
     />
   </fieldset>

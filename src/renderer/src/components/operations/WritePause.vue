@@ -1,16 +1,15 @@
 <script setup lang="ts">
 /** The write pause of a run: counting against its budget while it lasts, then its length. */
 import { computed, ref, watchEffect } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { pauseRollsBack, type Run } from '#contract/plans'
 import { useFormat } from '../../composables'
 import { isPastPointOfNoReturn } from '../../composables/operations/runs'
 import { usePauseText } from '../../composables/operations/usePauseText'
 import { Progress } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ run: Run; budgetMs: number; isObserved: boolean }>()
 const TICK_MS = 100
-const { t } = useI18n()
 const format = useFormat()
 const nowMs = ref(Date.now())
 const isCounting = computed(() => props.run.pausedSinceMs !== null && props.isObserved)
@@ -28,11 +27,11 @@ const text = computed(() => {
   const { pausedSinceMs } = props.run
   // Nobody observes the pause of a run that has stopped, and the engine may have lifted it.
   if (pausedSinceMs !== null && !isCounting.value)
-    return t('operate.pause.maybe', { when: format.value.when(pausedSinceMs) })
-  if (pauseMs.value === null) return t('operate.pause.notYet')
+    return tr`Writes were paused at ${format.value.when(pausedSinceMs)}, and may still be paused`
+  if (pauseMs.value === null) return tr`Writes are not paused`
   return isCounting.value
-    ? t('operate.pause.now', { span: format.value.milliseconds(pauseMs.value) })
-    : t('operate.pause.over', { span: pauseText(props.run) })
+    ? tr`Writes have been paused for ${format.value.milliseconds(pauseMs.value)}`
+    : tr`Writes were paused for ${pauseText(props.run) ?? ''}`
 })
 </script>
 
@@ -41,13 +40,13 @@ const text = computed(() => {
     <b class="tabular">{{ text }}</b>
     <small v-if="pauseRollsBack(run.plan)">{{
       isCounting && isPastPointOfNoReturn(run)
-        ? t('operate.pause.forward')
-        : t('operate.pause.budget', { span: format.exact(budgetMs) })
+        ? tr`Past the point of no return: the operation will not roll back`
+        : tr`Budget: ${format.exact(budgetMs)}`
     }}</small>
     <Progress
       v-if="pauseRollsBack(run.plan) && (run.pausedSinceMs === null || isCounting)"
       class="meter"
-      :label="t('operate.plan.pause')"
+      :label="tr`Write pause`"
       :value="Math.min(pauseMs ?? 0, budgetMs)"
       :max="budgetMs"
     />

@@ -1,16 +1,15 @@
 <script setup lang="ts">
 /** A series with its limit and its forecast. Under a past forecast, the recorded line goes on and shows what came. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { OutlookItem, Trend } from '#contract/outlook'
 import { useFormat, useTime } from '../../composables'
 import { pointsWithGaps, type ChartSeries } from '../../composables/charts/points'
 import { useSeries } from '../../composables/charts/useSeries'
 import { forecastLines, limitLine } from '../../composables/outlook/lines'
+import { locale, tr } from '../../ui/i18n'
 import TimeChart from '../charts/TimeChart.vue'
 
 const props = defineProps<{ item: OutlookItem; trend: Trend; label: string }>()
-const { t, locale } = useI18n()
 const format = useFormat()
 const time = useTime()
 const { historyId, key } = props.trend
@@ -32,9 +31,9 @@ const lines = computed((): ChartSeries[] => {
   const recorded = series.value?.find((each) => each.key.peerId === key.peerId)
   const points = recorded ? pointsWithGaps(recorded.atMs, recorded.last, recorded.stepMs) : []
   return [
-    { id: 'recorded', label: t('outlook.recorded'), colour: 1, points },
-    limitLine(t('outlook.limit'), props.trend.limit, range.value.fromMs, range.value.toMs),
-    ...forecastLines(props.item, t),
+    { id: 'recorded', label: tr`Recorded`, colour: 1, points },
+    limitLine(tr`Limit`, props.trend.limit, range.value.fromMs, range.value.toMs),
+    ...forecastLines(props.item),
   ]
 })
 function formatValue(value: number): string {
@@ -58,7 +57,7 @@ function formatValue(value: number): string {
     :ceiling-at-least="trend.limit"
     :unit="trend.unit"
     :format-value="formatValue"
-    :no-value-text="t('page.noValue')"
+    :no-value-text="tr`not measured`"
   />
 </template>
 

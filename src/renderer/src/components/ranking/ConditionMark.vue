@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** A state as a shape and a word. With `bare`, the word is only announced. The slot replaces the word. */
 import { CONDITION_NAMES, type Condition } from '#core/observe'
-import { useTranslation } from '../../composables/message/useTranslation'
 import { TONES } from '../../composables/ranking/model'
 import { StateMark } from '../../ui'
+import { translate } from '../../ui/i18n'
 
 withDefaults(defineProps<{ condition: Condition; bare?: boolean; badge?: boolean; sizePx?: number }>(), { sizePx: 14 })
 const SHAPES = {
@@ -13,7 +13,6 @@ const SHAPES = {
   healthy: 'quorate',
   stopped: 'stopped',
 } as const
-const translate = useTranslation()
 </script>
 
 <template>

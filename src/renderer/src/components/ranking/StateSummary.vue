@@ -1,15 +1,14 @@
 <script setup lang="ts">
 /** Summary of a cluster, with its first sentence in bold. Each part is a separate element, for narrow layouts. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { LocalizedMessage } from '#core/observe'
 import { useMessageFormatter } from '../../composables/message/useMessageFormatter'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ sentence: LocalizedMessage | undefined }>()
-const { t } = useI18n()
 const formatMessage = useMessageFormatter()
 const parts = computed(() => {
-  if (props.sentence === undefined) return ['', '', t('shell.header.waiting')]
+  if (props.sentence === undefined) return ['', '', tr`Waiting for the first response from the cluster’s members.`]
   const whole = formatMessage(props.sentence)
   const first = /^.*?(\.(?= |$)|。)/.exec(whole)?.[0] ?? ''
   const two =

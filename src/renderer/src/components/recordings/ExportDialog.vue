@@ -1,18 +1,17 @@
 <script setup lang="ts">
 /** Saves an incident as a recording. */
 import { ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { Incident } from '#contract/incidents'
 import { RECORDING_EXTENSION, RECORDING_LIMITS } from '#contract/recordings'
 import type { Result } from '#core/base'
 import { saveFile } from '../../bridge/desktop'
 import { useAccess, useConsole, useToasts } from '../../composables'
 import { Checkbox } from '../../ui'
+import { tr } from '../../ui/i18n'
 import FormDialog from '../editing/FormDialog.vue'
 
 const props = defineProps<{ incident: Incident }>()
 defineEmits<{ close: [] }>()
-const { t } = useI18n()
 const [access, client, toasts] = [useAccess(), useConsole(), useToasts()]
 const anonymize = ref(false)
 
@@ -28,23 +27,29 @@ async function save(signal: AbortSignal): Promise<Result<unknown> | null> {
   )
   if (!saved.ok) return saved
   if (saved.value.path === null) return null
-  toasts.show(t('recordings.export.saved'), saved.value.path)
+  toasts.show(tr`The recording was saved`, saved.value.path)
   return saved
 }
 </script>
 
 <template>
   <FormDialog
-    :title="t('recordings.export.title')"
-    :description="t('recordings.export.about')"
-    :action="t('recordings.export.save')"
+    :title="tr`Save a recording`"
+    :description="
+      tr`Saves this incident and the minutes before and after it as one file. Any Quorate installation can play it offline.`
+    "
+    :action="tr`Save`"
     :send="save"
     @close="$emit('close')"
   >
-    <Checkbox v-model="anonymize" :label="t('recordings.export.anonymize')" />
+    <Checkbox v-model="anonymize" :label="tr`Anonymize, for a bug report`" />
     <p class="faint">
       {{
-        t(`recordings.export.holds.${anonymize ? 'noNames' : access.canQuote(incident.clusterId) ? 'all' : 'noLogs'}`)
+        anonymize
+          ? tr`Names and addresses are replaced, and all free text is left out.`
+          : access.canQuote(incident.clusterId)
+            ? tr`The recording contains names, addresses, and redacted log lines and statements.`
+            : tr`The recording contains names and addresses, but no log lines or statements.`
       }}
     </p>
   </FormDialog>

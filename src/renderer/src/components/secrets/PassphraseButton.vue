@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** Offers the next step for the passphrase. Shows nothing where the system's store or an explicit key is in use. */
 import { defineAsyncComponent, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
+import { t } from '#core/base'
 import { useAccess, useSystem } from '../../composables'
 import { Button } from '../../ui'
+import { labelIn } from '../../ui/i18n'
 
-const LABELS = { unset: 'passwords.set', locked: 'passwords.unlock', unlocked: 'passwords.change' }
+const LABELS = { unset: t`Set a passphrase`, locked: t`Unlock`, unlocked: t`Change the passphrase` }
 const PassphraseDialog = defineAsyncComponent(() => import('./PassphraseDialog.vue'))
-const { t } = useI18n()
 const access = useAccess()
 const system = useSystem()
 const isOpen = ref(false)
@@ -15,7 +15,7 @@ const isOpen = ref(false)
 
 <template>
   <Button v-if="system.status?.passphrase && access.canAll('admin')" size="s" @press="isOpen = true">{{
-    t(LABELS[system.status.passphrase])
+    labelIn(LABELS, system.status.passphrase)
   }}</Button>
   <PassphraseDialog v-if="isOpen" @close="isOpen = false" />
 </template>

@@ -1,23 +1,22 @@
 <script setup lang="ts">
 /** Asks for all passwords that were not saved, or cannot be decrypted. */
 import { reactive } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { CHANGE_TIMEOUT_MS, type Spec } from '#contract/resources'
 import type { MissingSecrets } from '#contract/secrets'
 import { ok, type Failure } from '#core/base'
-import { useConsole, useFailureFormatter, useToasts, useTranslation } from '../../composables'
+import { useConsole, useFailureFormatter, useToasts } from '../../composables'
 import { FailureNotice, Field, TextInput } from '../../ui'
+import { findLabel, tr, translate } from '../../ui/i18n'
+import { FIELD_LABELS } from '../editing/field-labels'
 import BrowseButton from '../editing/BrowseButton.vue'
 import FormDialog from '../editing/FormDialog.vue'
 import SetupButton from '../setup/SetupButton.vue'
 import { useMissingSecrets } from './useMissingSecrets'
 
 const emit = defineEmits<{ done: []; close: [] }>()
-const i18n = useI18n()
-const { t } = i18n
 const client = useConsole()
 const describe = useFailureFormatter()
-const [toasts, translate] = [useToasts(), useTranslation()]
+const toasts = useToasts()
 const missing = useMissingSecrets()
 /** By resource and key. */
 const typed = reactive(new Map<string, string>())
@@ -25,10 +24,9 @@ const files = reactive(new Map<string, string>())
 const failures = reactive(new Map<string, Failure>())
 
 function labelOf({ kind, name }: MissingSecrets, key: string): string {
-  const labels = key.split('.').map((part) => {
-    const path = [kind, 'any'].map((section) => `resources.labels.${section}.${part}`).find((each) => i18n.te(each))
-    return path === undefined ? part : t(path)
-  })
+  const labels = key
+    .split('.')
+    .map((part) => findLabel(FIELD_LABELS[kind], part) ?? findLabel(FIELD_LABELS['any'], part) ?? part)
   return `${name}: ${labels.join(' · ')}`
 }
 
@@ -67,8 +65,8 @@ async function save() {
 
 <template>
   <FormDialog
-    :title="t('passwords.enter')"
-    :action="t('attach.save')"
+    :title="tr`Enter passwords`"
+    :action="tr`Test and save`"
     :send="save"
     @done="emit('done')"
     @close="emit('close')"
@@ -80,7 +78,7 @@ async function save() {
         :label="labelOf(item, key)"
         :hint="
           files.has(item.id + key) && !typed.get(item.id + key)
-            ? t('resources.fromFile', { name: files.get(item.id + key) })
+            ? tr`Read from the file ${files.get(item.id + key) ?? ''}.`
             : undefined
         "
       >
@@ -92,16 +90,16 @@ async function save() {
             :model-value="typed.get(item.id + key) ?? ''"
             @update:model-value="typed.set(item.id + key, $event)"
           />
-          <BrowseButton @choose="files.set(item.id + key, $event)">{{ t('resources.useFile') }}</BrowseButton>
+          <BrowseButton @choose="files.set(item.id + key, $event)">{{ tr`File…` }}</BrowseButton>
         </div>
       </Field>
       <template v-for="[id, failure] of failures" :key="id"
         ><FailureNotice v-if="id === item.id" :words="describe(failure)"
       /></template>
       <div v-if="item.kind === 'cluster'" class="q-row">
-        <span class="q-grow q-muted">{{ t('passwords.generated') }}</span>
+        <span class="q-grow q-muted">{{ tr`An administrator can reset the passwords that the setup generated.` }}</span>
         <SetupButton :cluster-id="item.id" @press="emit('close')">{{
-          t('passwords.repeatSetup', { name: item.name })
+          tr`Repeat the setup of ${item.name}…`
         }}</SetupButton>
       </div>
     </template>

@@ -1,17 +1,16 @@
 <script setup lang="ts">
 /** Terminate for the root blocker of a member, if it has one that can be ended, and the way to all its sessions. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useOperations } from '../../composables'
 import { useSessions } from '../../composables/sessions/useSessions'
 import { Button } from '../../ui'
+import { tr } from '../../ui/i18n'
 import AdviceLink from '../operations/AdviceLink.vue'
 
 const props = defineProps<{ clusterId: string; nodeId: string; primary: boolean }>()
 const INTERVAL_MS = 15_000
 /** Briefer waits are ordinary, and not what the alert is about. */
 const BLOCKING_MS_MIN = 2_000
-const { t } = useI18n()
 const operations = useOperations()
 const { sessions } = useSessions(props.clusterId, props.nodeId, INTERVAL_MS)
 const root = computed(() => {
@@ -19,7 +18,7 @@ const root = computed(() => {
   if (!head?.blocks || head.whyNot.terminate || head.state === 'waiting') return null
   if ((head.transactionMs ?? head.stateMs ?? 0) < BLOCKING_MS_MIN) return null
   const who = [head.id, head.application?.slice(0, 30)].filter(Boolean).join(' · ')
-  return { ref: head.ref, text: t(waiter?.isInferred ? 'sessions.endLikely' : 'sessions.endRoot', { who }) }
+  return { ref: head.ref, text: waiter?.isInferred ? tr`Terminate likely blocker ${who}…` : tr`Terminate ${who}…` }
 })
 </script>
 

@@ -1,23 +1,21 @@
 <script setup lang="ts">
 /** What Quorate can see of a cluster and do to it. The slot `action` stands at the end of each item. */
-import { useI18n } from 'vue-i18n'
 import { Circle, CircleAlert, CircleCheck, CircleMinus } from 'lucide-vue-next'
 import type { ChecklistItem } from '#contract/setup'
-import { useTranslation } from '../../composables'
 import { Panel } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
+import { SETUP_STATE_LABELS } from './labels'
 
 defineProps<{ items: readonly ChecklistItem[] }>()
 const ICONS = { done: CircleCheck, partial: CircleAlert, missing: Circle, off: CircleMinus } as const
 const TONES = { done: 'q-ok', partial: 'q-risk', missing: 'q-muted', off: 'q-muted' } as const
-const { t } = useI18n()
-const translate = useTranslation()
 </script>
 
 <template>
   <Panel
     flush
-    :heading="t('setup.checklist')"
-    :note="t('setup.progress', { done: items.filter(({ state }) => state === 'done').length, all: items.length })"
+    :heading="tr`Setup`"
+    :note="tr`${items.filter(({ state }) => state === 'done').length} of ${items.length} in place`"
   >
     <template #tools><slot name="tools" /></template>
     <ul class="q-divided">
@@ -28,7 +26,7 @@ const translate = useTranslation()
           :size="15"
           role="img"
           aria-hidden="false"
-          :aria-label="t(`setup.states.${item.state}`)"
+          :aria-label="labelIn(SETUP_STATE_LABELS, item.state)"
         />
         <b>{{ translate(item.title) }}</b>
         <span :class="{ faint: item.state === 'missing' || item.state === 'off' }">{{ translate(item.text) }}</span>

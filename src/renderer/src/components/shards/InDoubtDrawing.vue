@@ -4,15 +4,14 @@
  * and no decision arrives. Only the two ends of the axis are measured.
  */
 import { computed, useId } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { TransactionInDoubt } from '#core/observe'
 import { useFormat } from '../../composables/format/format'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ transaction: Omit<TransactionInDoubt, 'id' | 'sinceAtMs'> }>()
 const X = { start: 112, asked: 200, answered: 270, stuck: 296, now: 640 } as const
 const STATUS_QUERY_XS = [470, 510, 550, 590]
 const [TOP, PITCH, LANES_MAX, KEY_CHARACTERS_MAX] = [42, 62, 6, 24]
-const { t } = useI18n({ useScope: 'global' })
 const format = useFormat()
 const head = useId()
 const isBlocking = (group: number): boolean => props.transaction.isBlocked && props.transaction.waitsFor.includes(group)
@@ -28,17 +27,13 @@ const lanes = computed(() => {
 })
 const bottom = computed(() => TOP + lanes.value.length * PITCH + 28)
 function lockOf({ keys: [key = ''], keyCount }: TransactionInDoubt['holders'][number]): string {
-  return t(
-    'transactions.drawing.locked',
-    { key: key.length > KEY_CHARACTERS_MAX ? `${key.slice(0, KEY_CHARACTERS_MAX)}…` : key, more: keyCount - 1 },
-    keyCount,
-  )
+  return keyCount === 1
+    ? tr`${key.length > KEY_CHARACTERS_MAX ? `${key.slice(0, KEY_CHARACTERS_MAX)}…` : key} is locked until the outcome is known`
+    : tr`${key.length > KEY_CHARACTERS_MAX ? `${key.slice(0, KEY_CHARACTERS_MAX)}…` : key} and ${keyCount - 1} more are locked until the outcome is known`
 }
-const summary = computed(() =>
-  t('transactions.drawing.summary', {
-    holders: props.transaction.holders.map(({ group }) => group).join(', '),
-    group: props.transaction.waitsFor.join(', '),
-  }),
+const summary = computed(
+  () =>
+    tr`These groups have prepared and are holding locks: ${props.transaction.holders.map(({ group }) => group).join(', ')}. They are waiting for group ${props.transaction.waitsFor.join(', ')}.`,
 )
 </script>
 
@@ -47,30 +42,28 @@ const summary = computed(() =>
     <marker :id="head" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="6" markerHeight="6" orient="auto">
       <path class="head" d="M0 0L8 4L0 8Z" />
     </marker>
-    <text class="name" x="0" :y="TOP - 7">{{ t('shards.group', { group: transaction.coordinator }) }}</text>
-    <text x="0" :y="TOP + 9">{{ t('transactions.drawing.decides') }}</text>
+    <text class="name" x="0" :y="TOP - 7">{{ tr`Group ${transaction.coordinator}` }}</text>
+    <text x="0" :y="TOP + 9">{{ tr`coordinator` }}</text>
     <path class="lane" :d="`M${X.start - 14} ${TOP}H${X.now}`" />
     <circle class="head" :cx="X.start" :cy="TOP" r="5" />
-    <text class="middle" :x="X.start" :y="TOP - 16">{{ t('transactions.drawing.begin') }}</text>
+    <text class="middle" :x="X.start" :y="TOP - 16">{{ tr`begin` }}</text>
     <g :class="isBlocking(transaction.coordinator) ? 'lost' : 'slow'">
       <rect class="span" :x="X.stuck" :y="TOP - 27" :width="X.now - X.stuck" height="40" />
       <path class="gap" :d="`M${X.stuck} ${TOP}H${X.now}`" />
       <text :x="X.stuck + 14" :y="TOP - 14">
         {{
-          t(
-            isBlocking(transaction.coordinator)
-              ? 'transactions.drawing.cannotDecide'
-              : transaction.isBlocked
-                ? 'transactions.drawing.cannotTell'
-                : 'transactions.drawing.undecided',
-          )
+          isBlocking(transaction.coordinator)
+            ? tr`no quorum: it can neither decide nor respond`
+            : transaction.isBlocked
+              ? tr`a group without a quorum cannot record the outcome`
+              : tr`no outcome has been reported yet`
         }}
       </text>
     </g>
     <g v-for="{ group, holder, y } of lanes" :key="group">
       <path class="lane" :d="`M${X.start - 14} ${y}H${X.now}`" />
-      <text class="name" x="0" :y="y - 7">{{ t('shards.group', { group }) }}</text>
-      <text x="0" :y="y + 9">{{ t(holder ? 'transactions.drawing.saidYes' : 'transactions.drawing.takesPart') }}</text>
+      <text class="name" x="0" :y="y - 7">{{ tr`Group ${group}` }}</text>
+      <text x="0" :y="y + 9">{{ holder ? tr`prepared` : tr`participant` }}</text>
       <template v-if="holder">
         <path class="arrow" :d="`M${X.start + 6} ${TOP + 7}L${X.asked - 4} ${y - 4}`" :marker-end="`url(#${head})`" />
         <path class="arrow" :d="`M${X.asked + 10} ${y - 10}L${X.answered} ${TOP + 7}`" :marker-end="`url(#${head})`" />
@@ -84,7 +77,7 @@ const summary = computed(() =>
           />
         </template>
       </template>
-      <text v-else :x="X.stuck + 14" :y="y - 11">{{ t('transactions.drawing.holdsNone') }}</text>
+      <text v-else :x="X.stuck + 14" :y="y - 11">{{ tr`reports no locked keys` }}</text>
     </g>
     <template v-for="{ group, holder, y } of lanes" :key="group">
       <g v-if="holder" :class="{ lost: isBlocking(group) }">
@@ -92,21 +85,21 @@ const summary = computed(() =>
         <text class="middle on-lock" :x="(X.asked + X.now) / 2" :y="y">{{ lockOf(holder) }}</text>
       </g>
     </template>
-    <text class="end" :x="X.start + 14" :y="TOP + 36">{{ t('transactions.drawing.prepare') }}</text>
-    <text :x="X.answered - 2" :y="TOP + 36">{{ t('transactions.drawing.yes') }}</text>
+    <text class="end" :x="X.start + 14" :y="TOP + 36">{{ tr`prepare` }}</text>
+    <text :x="X.answered - 2" :y="TOP + 36">{{ tr.context('transactions')`yes` }}</text>
     <text
       v-if="lanes.some(({ group, holder }) => holder && !isBlocking(group))"
       class="end"
       :x="(STATUS_QUERY_XS[0] ?? 0) - 10"
       :y="TOP + 36"
     >
-      {{ t('transactions.drawing.waits') }}
+      {{ tr`waiting for the outcome` }}
     </text>
     <path class="axis" :d="`M${X.asked} ${bottom + 5}v-5H${X.now}v5`" />
     <text class="middle" :x="X.asked" :y="bottom + 15">0</text>
     <text class="middle" :x="X.now" :y="bottom + 15">{{ format.span(transaction.forMs) }}</text>
     <path class="now" :d="`M${X.now} 8V${bottom}`" />
-    <text class="now" :x="X.now + 6" y="16">{{ t('transactions.drawing.now') }}</text>
+    <text class="now" :x="X.now + 6" y="16">{{ tr`now` }}</text>
   </svg>
 </template>
 

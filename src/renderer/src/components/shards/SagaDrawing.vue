@@ -1,30 +1,31 @@
 <script setup lang="ts">
 /** Diagram of a saga: steps run down the left side, and compensations run up the right side from the failed step. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Check, Undo2, X } from 'lucide-vue-next'
 import type { SagaSummary, SagaStepSummary } from '#core/observation'
 import { waitParameters } from '#core/observe'
 import { useMessageFormatter } from '../../composables/message/useMessageFormatter'
+import { labelIn, tr } from '../../ui/i18n'
+import { SAGA_FAILED_LABELS, SAGA_SEEN_LABELS, SAGA_STEP_LABELS, sagaWaitLabels } from './labels'
 
 /** `names` replace the default labels "Step 1", "Step 2" and so on. */
 const props = defineProps<{
   saga: Pick<SagaSummary, 'state' | 'steps' | 'failure' | 'waitsFor'>
   names?: readonly string[]
 }>()
-const { t } = useI18n({ useScope: 'global' })
 const formatMessage = useMessageFormatter()
 const failedIndex = computed(() => props.saga.steps.findIndex(({ state }) => state === 'failed'))
 const isActive = ({ state }: SagaStepSummary): boolean => state === 'doing' || state === 'undoing'
 
 function stepStatusText(step: SagaStepSummary): string {
   const { waitsFor, failure } = props.saga
-  if (step.state === 'failed') return t(`transactions.saga.failed.${failure ?? 'mismatch'}`)
-  if (step.state === 'waiting' && failedIndex.value >= 0) return t('transactions.saga.steps.never')
-  if (step.state === 'done' && failedIndex.value >= 0) return t('transactions.saga.steps.toUndo')
-  if (!isActive(step) || waitsFor === null) return t(`transactions.saga.steps.${step.state}`)
+  if (step.state === 'failed') return labelIn(SAGA_FAILED_LABELS, failure ?? 'mismatch')
+  if (step.state === 'waiting' && failedIndex.value >= 0) return tr`Never started.`
+  if (step.state === 'done' && failedIndex.value >= 0) return tr`Done; compensation pending.`
+  if ((step.state !== 'doing' && step.state !== 'undoing') || waitsFor === null)
+    return labelIn(SAGA_STEP_LABELS, step.state)
   const { waitsKey, ...parameters } = waitParameters(waitsFor)
-  return t(`transactions.saga.waits.${step.state}`, { what: formatMessage({ key: String(waitsKey), parameters }) })
+  return labelIn(sagaWaitLabels(formatMessage({ key: String(waitsKey), parameters })), step.state)
 }
 </script>
 
@@ -56,15 +57,11 @@ function stepStatusText(step: SagaStepSummary): string {
         /></span>
       </div>
       <div class="words">
-        <p>
-          <b>{{ names?.[at] ?? t('transactions.saga.step', { n: at + 1 }) }}</b> <small>{{
-            t('transactions.saga.inGroup', { group: step.group })
-          }}</small>
-        </p>
+        <p><b>{{ names?.[at] ?? tr`Step ${at + 1}` }}</b> <small>{{ tr`in group ${step.group}` }}</small></p>
         <p class="mono keys">{{ step.keys.join(', ') }}</p>
         <p class="how">{{ stepStatusText(step) }}</p>
       </div>
-      <small class="seen">{{ t(`transactions.saga.seen.${step.state}`) }}</small>
+      <small class="seen">{{ labelIn(SAGA_SEEN_LABELS, step.state) }}</small>
     </li>
   </ol>
 </template>

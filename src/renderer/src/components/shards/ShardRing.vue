@@ -4,7 +4,6 @@
  * under the pointer.
  */
 import { computed, ref, useId } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isGroupUnavailable, isMoveFinished } from '#core/observe'
 import { slotOf, SLOTS, slotsIn } from '#core/observation/slots'
 import { useFormat } from '../../composables/format/format'
@@ -19,6 +18,8 @@ import {
   type RingGroup,
   type RingMove,
 } from '../../composables/shards/ring'
+import { labelIn, tr } from '../../ui/i18n'
+import { RING_LEGEND_LABELS } from './labels'
 
 const props = withDefaults(
   defineProps<{ groups: readonly RingGroup[]; moves?: readonly RingMove[]; sought?: string }>(),
@@ -28,7 +29,6 @@ const props = withDefaults(
 const lit = defineModel<number | null>('lit', { default: null })
 const TICKS = Array.from({ length: 32 }, (_, at) => (at * SLOTS) / 32)
 const LEGEND = ['owns', 'moves', 'comes', 'stopped'] as const
-const { t } = useI18n({ useScope: 'global' })
 const format = useFormat()
 const hatching = useId()
 const hoveredSlot = ref<number | null>(null)
@@ -45,10 +45,13 @@ const note = computed(() => {
   const move = props.moves.find(
     (each) => !isMoveFinished(each) && each.to !== owner.value?.id && slotsIn(each.slots).includes(slot.value ?? -1),
   )
-  if (owner.value && isGroupUnavailable(owner.value)) return t('shards.ring.unreachable')
+  if (owner.value && isGroupUnavailable(owner.value))
+    return tr`Unavailable for reads and writes until the group has a leader again.`
   return move === undefined
     ? ''
-    : t(move.state === 'waiting' ? 'shards.ring.willMove' : 'shards.ring.moves', { group: move.to })
+    : move.state === 'waiting'
+      ? tr`The slot will migrate to group ${move.to}.`
+      : tr`The slot is migrating to group ${move.to}.`
 })
 const pin = computed(() => {
   const lane = owner.value && laneOf(lanes.value, owner.value.id)
@@ -59,7 +62,7 @@ const pin = computed(() => {
   }
 })
 const summary = computed(() =>
-  props.groups.map(({ id, slots }) => t('shards.ring.owned', { group: id, n: slotsIn(slots).length })).join(' '),
+  props.groups.map(({ id, slots }) => tr`Group ${id} owns ${slotsIn(slots).length} slots.`).join(' '),
 )
 
 function point(event: PointerEvent): void {
@@ -95,7 +98,7 @@ function leave(): void {
           :class="{ lit: lane.group !== null && lane.group === lit, lost: stopped.has(lane.group) }"
         >
           <path class="lane" :d="pathOf(lane, 0, SLOTS)" />
-          <text class="name" :y="-(lane.outer + lane.inner) / 2">{{ lane.group ?? t('shards.ring.rest') }}</text>
+          <text class="name" :y="-(lane.outer + lane.inner) / 2">{{ lane.group ?? tr`other` }}</text>
         </g>
         <path
           v-for="({ kind, path }, at) of arcs"
@@ -118,21 +121,19 @@ function leave(): void {
       </svg>
       <div class="middle" :aria-live="sought === '' ? 'off' : 'polite'">
         <template v-if="slot !== null">
-          <small v-if="sought !== ''">{{ t('shards.ring.slot', { slot }) }}</small>
-          <b class="big">{{ sought === '' ? t('shards.ring.slot', { slot }) : sought }}</b>
-          <b v-if="owner" :class="{ lost: isGroupUnavailable(owner) }">{{
-            t('shards.ring.lives', { group: owner.id })
-          }}</b>
+          <small v-if="sought !== ''">{{ tr`slot ${slot}` }}</small>
+          <b class="big">{{ sought === '' ? tr`slot ${slot}` : sought }}</b>
+          <b v-if="owner" :class="{ lost: isGroupUnavailable(owner) }">{{ tr`owned by group ${owner.id}` }}</b>
           <small>{{ note }}</small>
         </template>
         <template v-else>
-          <b class="big">{{ t('shards.slots', { n: format.number(SLOTS) }, SLOTS) }}</b>
-          <small>{{ t('shards.ring.inGroups', groups.length) }}</small>
+          <b class="big">{{ tr`${format.number(SLOTS)} slots` }}</b>
+          <small>{{ groups.length === 1 ? tr`in 1 group` : tr`in ${groups.length} groups` }}</small>
         </template>
       </div>
     </div>
     <figcaption>
-      <span v-for="kind of LEGEND" :key="kind"><i :class="kind" />{{ t(`shards.ring.legend.${kind}`) }}</span>
+      <span v-for="kind of LEGEND" :key="kind"><i :class="kind" />{{ labelIn(RING_LEGEND_LABELS, kind) }}</span>
     </figcaption>
   </figure>
 </template>

@@ -1,15 +1,14 @@
 <script setup lang="ts">
 /** Banner for the groups that have lost quorum: lists the missing members and offers to start or resume them. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Play } from 'lucide-vue-next'
 import type { ShardsDerivation } from '#core/observe'
 import { Button, Notice } from '../../ui'
 import { actionsFor } from '../../composables/managed/actions'
 import type { ManagedClusterHandle } from '../../composables/managed/useManagedCluster'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ shards: ShardsDerivation; sandbox: ManagedClusterHandle }>()
-const { t } = useI18n({ useScope: 'global' })
 const lost = computed(() => props.shards.groups.filter(({ state }) => state === 'lost'))
 const missing = computed(() => {
   const groups = [...lost.value, ...(props.shards.configuration.state === 'lost' ? [props.shards.configuration] : [])]
@@ -34,8 +33,10 @@ const recoveryActions = computed(() =>
 )
 const title = computed(() =>
   lost.value.length === 0
-    ? t('shards.stopped.configuration')
-    : t('shards.stopped.title', { groups: lost.value.map(({ id }) => id).join(', ') }, lost.value.length),
+    ? tr`The configuration group has lost its quorum.`
+    : lost.value.length === 1
+      ? tr`Group ${lost.value.map(({ id }) => id).join(', ')} has lost its quorum.`
+      : tr`Groups ${lost.value.map(({ id }) => id).join(', ')} have lost their quorum.`,
 )
 const recoverMembers = (): void =>
   recoveryActions.value.forEach(({ nodeId, action }) => void props.sandbox.node(nodeId, action))
@@ -43,9 +44,15 @@ const recoverMembers = (): void =>
 
 <template>
   <Notice v-if="missing.length > 0" class="strip" severity="critical" :title="title">
-    {{ t('shards.stopped.text', { names: missing.join(', ') }, missing.length) }}
+    {{
+      missing.length === 1
+        ? tr`${missing.join(', ')} is not responding. Pending work resumes automatically once quorum is restored.`
+        : tr`${missing.join(', ')} are not responding. Pending work resumes automatically once quorum is restored.`
+    }}
     <template v-if="damaged.length > 0">{{
-      t('shards.stopped.damaged', { names: damaged.join(', ') }, damaged.length)
+      damaged.length === 1
+        ? tr`${damaged.join(', ')} is damaged and cannot start. If too few others come back, recover the cluster under Options in the Lab.`
+        : tr`${damaged.join(', ')} are damaged and cannot start. If too few others come back, recover the cluster under Options in the Lab.`
     }}</template>
     <template v-if="recoveryActions.length > 0 && sandbox.canAct.value" #actions>
       <Button
@@ -55,7 +62,7 @@ const recoverMembers = (): void =>
         @press="recoverMembers"
       >
         <template #icon><Play :size="12" aria-hidden="true" /></template
-        >{{ t('shards.stopped.start', { names: recoveryActions.map(({ nodeId }) => nodeId).join(', ') }) }}
+        >{{ tr`Start ${recoveryActions.map(({ nodeId }) => nodeId).join(', ')}` }}
       </Button>
     </template>
   </Notice>

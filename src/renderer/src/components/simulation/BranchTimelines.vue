@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** Epoch timelines of all branches, stacked on a shared time axis. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import EpochTimelineView from '../consensus/EpochTimelineView.vue'
 import { countElections, lanesOf } from '../../composables/consensus/lanes'
 import { Badge, Button } from '../../ui'
 import type { Branch } from '../../composables/simulation/messages'
-import { formatVirtualTime, faultPhrase, translatePhrase } from '../../composables/simulation/event-messages'
+import { formatVirtualTime, faultText } from '../../composables/simulation/event-messages'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{
   branches: readonly Branch[]
@@ -16,7 +16,6 @@ const props = defineProps<{
   disabled: boolean
 }>()
 const emit = defineEmits<{ seek: [atMs: number]; show: [number: number] }>()
-const { t } = useI18n()
 const range = computed(() => ({
   fromMs: props.originMs,
   toMs: props.originMs + Math.max(1_000, ...props.branches.map(({ simulatedToMs }) => simulatedToMs)),
@@ -28,7 +27,7 @@ const rows = computed(() =>
       number,
       violation,
       isShown,
-      title: t('simulator.branches.name', { number }),
+      title: tr`Branch ${number}`,
       forkMs: fault && props.originMs + fault.atMs,
       lanes: lanesOf(
         timeline,
@@ -36,12 +35,8 @@ const rows = computed(() =>
         range.value,
       ),
       origin: fault
-        ? t('simulator.branches.forked', {
-            parent,
-            time: formatVirtualTime(fault.atMs),
-            fault: translatePhrase(faultPhrase(fault), t),
-          })
-        : t('simulator.branches.first'),
+        ? tr`From branch ${parent ?? ''} at ${formatVirtualTime(fault.atMs)}: ${faultText(fault)}`
+        : tr`Original run`,
     }
   }),
 )
@@ -55,15 +50,21 @@ const rows = computed(() =>
           size="s"
           :variant="row.isShown ? 'primary' : 'default'"
           :aria-pressed="row.isShown"
-          :title="t('simulator.branches.show')"
+          :title="tr`Show this branch in the diagram, logs and events`"
           :disabled="disabled"
           @press="emit('show', row.number)"
           >{{ row.title }}</Button
         >
         {{ row.origin }}
-        <Badge v-if="row.violation" tone="lost">{{ t('simulator.violation.heading') }}</Badge>
+        <Badge v-if="row.violation" tone="lost">{{ tr`Invariant violation` }}</Badge>
       </template>
-      <small>{{ t('consensus.timeline.elections', countElections(row.lanes)) }}</small>
+      <small>{{
+        countElections(row.lanes) === 0
+          ? tr`No election in this time range`
+          : countElections(row.lanes) === 1
+            ? tr`1 election in this time range`
+            : tr`${countElections(row.lanes)} elections in this time range`
+      }}</small>
     </p>
     <EpochTimelineView
       own-time

@@ -1,17 +1,17 @@
 <script setup lang="ts">
 /** Simulation events, newest first. Clicking one seeks to its time. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { SimulationPlan, TraceEvent } from '#managed/sim'
 import { Checkbox } from '../../ui'
 import {
   formatVirtualTime,
   EVENT_GROUPS,
-  eventPhrase,
+  eventText,
   groupOfEvent,
-  translatePhrase,
   type EventGroup,
 } from '../../composables/simulation/event-messages'
+import { labelIn, tr } from '../../ui/i18n'
+import { EVENT_LIST_GROUP_LABELS } from './labels'
 
 const props = defineProps<{
   events: readonly TraceEvent[]
@@ -19,7 +19,6 @@ const props = defineProps<{
   showsClients?: boolean
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
-const { t } = useI18n()
 const ROWS_MAX = 120
 const hidden = ref<readonly EventGroup[]>(props.showsClients ? [] : ['clients'])
 const shown = computed(() =>
@@ -31,18 +30,18 @@ const shown = computed(() =>
     .slice(-ROWS_MAX)
     .reverse(),
 )
-const textOf = (event: TraceEvent): string => translatePhrase(eventPhrase(event, props.protocol), t)
+const textOf = (event: TraceEvent): string => eventText(event, props.protocol)
 const show = (group: EventGroup, on: boolean): void => {
   hidden.value = on ? hidden.value.filter((one) => one !== group) : [...hidden.value, group]
 }
 </script>
 
 <template>
-  <div class="filters" role="group" :aria-label="t('simulator.eventList.show')">
+  <div class="filters" role="group" :aria-label="tr`Show`">
     <Checkbox
       v-for="group of EVENT_GROUPS"
       :key="group"
-      :label="t(`simulator.eventList.groups.${group}`)"
+      :label="labelIn(EVENT_LIST_GROUP_LABELS, group)"
       :model-value="!hidden.includes(group)"
       @update:model-value="show(group, $event === true)"
     />
@@ -54,7 +53,7 @@ const show = (group: EventGroup, on: boolean): void => {
       </button>
     </li>
   </ol>
-  <p v-else class="none">{{ t('simulator.eventList.none') }}</p>
+  <p v-else class="none">{{ tr`No events yet.` }}</p>
 </template>
 
 <style scoped>

@@ -1,11 +1,12 @@
 <script setup lang="ts">
 /** Injects a fault at the current time, which forks the run. */
 import { computed, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { FaultEvent } from '#managed/sim'
 import { Field, Select } from '../../ui'
 import ForkForm from './ForkForm.vue'
 import { faultOf, NEEDS_NODE, FAULT_TOOLS, type FaultTool } from '../../composables/simulation/faults'
+import { labelIn, tr } from '../../ui/i18n'
+import { SIMULATOR_TOOL_LABELS } from './labels'
 
 const props = defineProps<{
   ids: readonly string[]
@@ -15,7 +16,6 @@ const props = defineProps<{
   hint?: string
 }>()
 const emit = defineEmits<{ inject: [fault: FaultEvent] }>()
-const { t } = useI18n()
 const tool = ref<FaultTool>('crash')
 const node = ref('n1')
 const durationSeconds = ref(5)
@@ -51,16 +51,21 @@ function inject(): void {
     v-model="durationSeconds"
     :seconds-max="tool === 'transfer-leadership' ? null : 120"
     :disabled="disabled"
-    :hint="disabled ? t('simulator.fork.over') : (hint ?? t('simulator.fork.hint'))"
+    :hint="
+      disabled
+        ? tr`The run has ended. Go back to an earlier time to add a fault.`
+        : (hint ??
+          tr`A new branch starts here, and the old one continues above it. At most four are kept. Draw a line through the diagram to partition it for five seconds.`)
+    "
     @inject="inject"
   >
-    <Field :label="t('simulator.fork.fault')"
+    <Field :label="tr`Fault`"
       ><Select
         v-model="tool"
-        :options="FAULT_TOOLS.map((value) => ({ value, text: t(`simulator.tools.${value}`) }))"
+        :options="FAULT_TOOLS.map((value) => ({ value, text: labelIn(SIMULATOR_TOOL_LABELS, value) }))"
         :disabled="disabled"
     /></Field>
-    <Field v-if="needsNode" :label="t('simulator.fork.node')"
+    <Field v-if="needsNode" :label="tr.context('simulator')`Member`"
       ><Select v-model="node" :options="ids.map((value) => ({ value, text: value }))" :disabled="disabled"
     /></Field>
   </ForkForm>

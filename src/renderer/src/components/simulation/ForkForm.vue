@@ -3,20 +3,19 @@
  * Form that injects a fault into a run. The slot contains the fields that select the fault; if `secondsMax` is null,
  * the fault has no duration.
  */
-import { useI18n } from 'vue-i18n'
 import { GitFork } from 'lucide-vue-next'
 import { Button, Field, NumberInput } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 defineProps<{ disabled: boolean; hint: string; secondsMax: number | null }>()
 const emit = defineEmits<{ inject: [] }>()
 const seconds = defineModel<number>({ required: true })
-const { t } = useI18n()
 </script>
 
 <template>
   <div class="tools">
     <slot />
-    <Field v-if="secondsMax !== null" class="lasts" :label="t('simulator.fork.lasts')"
+    <Field v-if="secondsMax !== null" class="lasts" :label="tr`Duration`"
       ><NumberInput
         v-model="seconds"
         :min="0.1"
@@ -27,7 +26,7 @@ const { t } = useI18n()
         :disabled="disabled"
     /></Field>
     <Button :disabled="disabled" @press="emit('inject')"
-      ><template #icon><GitFork :size="14" aria-hidden="true" /></template>{{ t('simulator.fork.inject') }}</Button
+      ><template #icon><GitFork :size="14" aria-hidden="true" /></template>{{ tr`Fork from here` }}</Button
     >
   </div>
   <p class="hint">{{ hint }}</p>

@@ -1,16 +1,17 @@
 <script setup lang="ts">
 /** Logs of all members side by side, one row per index, so that a conflict appears as a row with two hues. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { LogRow } from '#managed/sim'
 import { parseEpochNumber } from '../../composables/epoch/epoch'
 import { epochColour } from '../../ui/epoch'
 import type { NodeLog } from '../../composables/simulation/messages'
+import { findLabel, labelIn, tr } from '../../ui/i18n'
+import { LOG_KIND_LABELS, LOG_STATE_LABELS } from './labels'
 
 const props = defineProps<{ logs: readonly NodeLog[] }>()
-const { t } = useI18n()
 
-const entryText = (row: LogRow): string => row.command ?? t(`simulator.logs.kinds.${row.kind.replace(' ', '-')}`)
+const entryText = (row: LogRow): string =>
+  row.command ?? findLabel(LOG_KIND_LABELS, row.kind.replace(' ', '-')) ?? row.kind
 const indexes = computed(() => {
   const all = props.logs.flatMap((log) => log.rows.map((row) => row.index))
   if (all.length === 0) return []
@@ -33,11 +34,11 @@ const rows = computed(() =>
   <div class="scroll">
     <table v-if="rows.length > 0" class="logs">
       <caption class="visually-hidden">
-        {{ t('simulator.logs.caption') }}
+        {{ tr`The log of each member` }}
       </caption>
       <thead>
         <tr>
-          <th scope="col">{{ t('simulator.logs.index') }}</th>
+          <th scope="col">{{ tr`Index` }}</th>
           <th v-for="log of logs" :key="log.nodeId" scope="col">{{ log.nodeId }}</th>
         </tr>
       </thead>
@@ -50,21 +51,21 @@ const rows = computed(() =>
               class="entry"
               :class="cell.row.state"
               :style="{ '--hue': epochColour(parseEpochNumber(cell.row.epoch) ?? 0) }"
-              :title="`${t(`simulator.logs.states.${cell.row.state}`)} · ${entryText(cell.row)}`"
+              :title="`${labelIn(LOG_STATE_LABELS, cell.row.state)} · ${entryText(cell.row)}`"
             >
               <b>{{ cell.row.epoch }}</b><span class="what">{{ entryText(cell.row) }}</span
-              ><span class="visually-hidden">{{ t(`simulator.logs.states.${cell.row.state}`) }}</span>
+              ><span class="visually-hidden">{{ labelIn(LOG_STATE_LABELS, cell.row.state) }}</span>
             </span>
-            <span v-else-if="cell.isCompacted" class="gone">{{ t('simulator.logs.compacted') }}</span>
+            <span v-else-if="cell.isCompacted" class="gone">{{ tr`in a snapshot` }}</span>
           </td>
         </tr>
       </tbody>
     </table>
-    <p v-else class="none">{{ t('simulator.logs.none') }}</p>
+    <p v-else class="none">{{ tr`No entries yet.` }}</p>
   </div>
   <ul class="key" aria-hidden="true">
     <li v-for="state of ['volatile', 'persisted', 'committed', 'applied']" :key="state">
-      <i class="entry" :class="state" />{{ t(`simulator.logs.states.${state}`) }}
+      <i class="entry" :class="state" />{{ labelIn(LOG_STATE_LABELS, state) }}
     </li>
   </ul>
 </template>

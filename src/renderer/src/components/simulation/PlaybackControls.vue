@@ -1,24 +1,18 @@
 <script setup lang="ts">
 /** Playback controls: play, pause, step, speed, and a track that shows every fault. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Pause, Play, SkipBack, SkipForward, StepForward } from 'lucide-vue-next'
 import { Button, IconButton, Segmented, Slider } from '../../ui'
-import {
-  formatVirtualTime,
-  faultPhrase,
-  translatePhrase,
-  plannedPhrase,
-} from '../../composables/simulation/event-messages'
+import { formatVirtualTime, faultText, plannedText } from '../../composables/simulation/event-messages'
 import type { PlaybackState } from '../../composables/simulation/messages'
 import { SPEEDS, type Speed } from '../../composables/simulation/player'
+import { tr } from '../../ui/i18n'
 
 const speed = defineModel<Speed>('speed', { required: true })
 const props = withDefaults(defineProps<{ frame: PlaybackState; isPlaying: boolean; speeds?: readonly Speed[] }>(), {
   speeds: () => SPEEDS,
 })
 const emit = defineEmits<{ play: []; pause: []; step: []; seek: [atMs: number] }>()
-const { t } = useI18n()
 
 const positionMs = computed({ get: () => Math.round(props.frame.nowMs), set: (atMs: number) => emit('seek', atMs) })
 /**
@@ -48,7 +42,7 @@ const bars = computed(() => {
       key: at,
       left: share(fromMs),
       width: share(Math.max(0, untilMs - fromMs)),
-      text: `${formatVirtualTime(fromMs)} ${translatePhrase(observedFault ? faultPhrase(observedFault.what) : plannedPhrase(fault), t)}`,
+      text: `${formatVirtualTime(fromMs)} ${observedFault ? faultText(observedFault.what) : plannedText(fault)}`,
       isOn: observedFault?.isInForce === true,
     }
   })
@@ -56,25 +50,17 @@ const bars = computed(() => {
 </script>
 
 <template>
-  <div class="q-row" role="toolbar" :aria-label="t('simulator.transport.label')">
-    <IconButton :label="t('simulator.transport.start')" keys="Home" @press="emit('seek', 0)"
-      ><SkipBack :size="16"
-    /></IconButton>
+  <div class="q-row" role="toolbar" :aria-label="tr`Run`">
+    <IconButton :label="tr`To the start`" keys="Home" @press="emit('seek', 0)"><SkipBack :size="16" /></IconButton>
     <Button class="play" :variant="isPlaying ? 'default' : 'primary'" @press="isPlaying ? emit('pause') : emit('play')">
       <template #icon><component :is="isPlaying ? Pause : Play" :size="14" aria-hidden="true" /></template
-      >{{ t(isPlaying ? 'simulator.transport.pause' : 'simulator.transport.play') }}
+      >{{ isPlaying ? tr`Pause` : tr`Play` }}
     </Button>
-    <IconButton :label="t('simulator.transport.step')" keys="N" @press="emit('step')"
-      ><StepForward :size="16"
-    /></IconButton>
-    <IconButton :label="t('simulator.transport.end')" keys="End" @press="emit('seek', frame.endMs)"
+    <IconButton :label="tr`Next event`" keys="N" @press="emit('step')"><StepForward :size="16" /></IconButton>
+    <IconButton :label="tr`To the end`" keys="End" @press="emit('seek', frame.endMs)"
       ><SkipForward :size="16"
     /></IconButton>
-    <Segmented
-      v-model="speed"
-      :label="t('simulator.transport.speed')"
-      :options="speeds.map((value) => ({ value, text: `${value}×` }))"
-    />
+    <Segmented v-model="speed" :label="tr`Speed`" :options="speeds.map((value) => ({ value, text: `${value}×` }))" />
     <div class="track">
       <div class="faults" aria-hidden="true">
         <i
@@ -85,22 +71,22 @@ const bars = computed(() => {
           :title="bar.text"
         />
         <b v-if="frame.violation" class="violation" :style="{ left: share(frame.violation.atMs) }" />
-        <em class="healing" :style="{ left: share(frame.plan.durationMs) }" :title="t('simulator.transport.healing')" />
+        <em
+          class="healing"
+          :style="{ left: share(frame.plan.durationMs) }"
+          :title="tr`From here on a quorum of members is healthy and must agree.`"
+        />
       </div>
       <Slider
         v-model="positionMs"
-        :label="t('simulator.transport.track')"
+        :label="tr`Simulation time`"
         :min="0"
         :max="Math.max(1, Math.ceil(lastMs))"
         :step="10"
         :text="formatVirtualTime(frame.nowMs)"
       />
     </div>
-    <output
-      class="clock"
-      :class="{ settling: !frame.isSettled }"
-      :aria-busy="!frame.isSettled"
-      :aria-label="t('simulator.transport.time')"
+    <output class="clock" :class="{ settling: !frame.isSettled }" :aria-busy="!frame.isSettled" :aria-label="tr`Time`"
       >{{ formatVirtualTime(frame.nowMs) }} <span>/ {{ formatVirtualTime(lastMs) }}</span></output
     >
   </div>

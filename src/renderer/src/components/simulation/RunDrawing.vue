@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** One frame of a simulation, drawn like a real cluster: summary, members, links and in-flight messages. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { derive } from '#core/observe'
 import { StateMark } from '../../ui'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
@@ -10,11 +9,11 @@ import { drawingNodes, kindText } from '../../composables/drawing/drawing'
 import { useMessageFormatter } from '../../composables/message/useMessageFormatter'
 import { cutLinks, processesOf } from '../../composables/simulation/faults'
 import type { SimulatorFrame } from '../../composables/simulation/messages'
+import { tr } from '../../ui/i18n'
 
 const selected = defineModel<string | null>('selected', { required: true })
 const props = defineProps<{ frame: SimulatorFrame; drawsLine?: boolean }>()
 const emit = defineEmits<{ split: [groups: readonly (readonly string[])[]] }>()
-const { t } = useI18n()
 const formatMessage = useMessageFormatter()
 
 const derivation = computed(() => derive(props.frame.moment, props.frame.moment.atMs))
@@ -24,12 +23,12 @@ const byzantineIds = computed(
   () => new Set(props.frame.nodes.filter((node) => node.isByzantine).map((node) => node.id)),
 )
 const nodes = computed(() =>
-  drawingNodes(derivation.value.topology.nodes, processes.value, t).map((node) =>
+  drawingNodes(derivation.value.topology.nodes, processes.value).map((node) =>
     byzantineIds.value.has(node.id)
       ? {
           ...node,
-          roleText: `${node.roleText} · ${t('simulator.lies')}`,
-          description: `${node.description}, ${t('simulator.lies')}`,
+          roleText: `${node.roleText} · ${tr`Byzantine`}`,
+          description: `${node.description}, ${tr`Byzantine`}`,
         }
       : node,
   ),
@@ -51,7 +50,7 @@ const links = computed((): readonly DrawingLink[] => {
           weight: 1,
           rttText: null,
           faulted: isCut,
-          description: t('drawing.linkTitle', { from, to }),
+          description: tr.context('drawing')`${from} to ${to}`,
         }
       }),
   )
@@ -62,7 +61,7 @@ const messages = computed((): readonly DrawingMessage[] => {
     key: String(one.id),
     from: one.from,
     to: one.to,
-    kind: kindText(one.message, t),
+    kind: kindText(one.message),
     lost: one.lost,
     progress: (now.nowMs - one.sentMs) / Math.max(1, one.arrivesMs - one.sentMs),
   }))
@@ -76,7 +75,7 @@ const kinds = computed(() => [...new Set(messages.value.map((message) => message
     <p class="state"><StateMark bare :state="derivation.state" :size-px="14" aria-hidden="true" /> {{ summary }}</p>
     <div class="members">
       <ClusterDrawing
-        :label="t('simulator.drawing')"
+        :label="tr`Members and in-flight messages`"
         :nodes="nodes"
         :links="links"
         :messages="messages"
@@ -87,7 +86,7 @@ const kinds = computed(() => [...new Set(messages.value.map((message) => message
         @split="emit('split', $event)"
       />
     </div>
-    <ul class="kinds" :aria-label="t('simulator.kinds')">
+    <ul class="kinds" :aria-label="tr`Types of in-flight messages`">
       <li v-for="kind of kinds" :key="kind">
         <svg viewBox="-7 -6 16 12" width="12" height="9" aria-hidden="true">
           <path :d="MESSAGE_SHAPE" :fill="hueOfKind(kind)" /></svg

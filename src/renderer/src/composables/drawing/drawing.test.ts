@@ -3,7 +3,6 @@ import { unknown } from '#core/observation'
 import type { TopologyLink, TopologyNode } from '#core/observe/types'
 import { drawingNodes, faultedLinks, glyphOf, rateText, rttText, weightOf } from './drawing'
 
-const say = (key: string): string => key
 const node = (over: Partial<TopologyNode> = {}): TopologyNode => ({
   id: 'n1',
   name: 'n1',
@@ -39,9 +38,9 @@ describe('what a member looks like', () => {
       node({ role: 'leader', isProvenByzantine: true }),
       node({ reachability: 'timeout', isProvenByzantine: true }),
     ]
-    expect(drawingNodes(proven, new Map(), (key) => key.replace('drawing.roles.', ''))).toMatchObject([
-      { glyph: 'byzantine', roleText: 'leader · byzantine' },
-      { glyph: 'down', roleText: 'down · byzantine' },
+    expect(drawingNodes(proven, new Map())).toMatchObject([
+      { glyph: 'byzantine', roleText: 'Leader · Proven Byzantine' },
+      { glyph: 'down', roleText: 'Down · Proven Byzantine' },
     ])
   })
   it('is paused where the sandbox says so', () =>
@@ -49,11 +48,11 @@ describe('what a member looks like', () => {
   it('is unknown where it does not say its role', () =>
     expect(glyphOf(node({ role: unknown('not-reported') }), new Map())).toBe('unknown'))
   it('carries its epoch as text and hue', () => {
-    const [drawn] = drawingNodes([node()], new Map(), say)
-    expect(drawn).toMatchObject({ glyph: 'follower', epochText: 'drawing.epochLetter.raft-term7', epoch: 7n })
+    const [drawn] = drawingNodes([node()], new Map())
+    expect(drawn).toMatchObject({ glyph: 'follower', epochText: 'T7', epoch: 7n })
   })
   it('shows no epoch, rather than zero, where none is known', () => {
-    expect(drawingNodes([node({ fence: unknown('unreachable') })], new Map(), say)[0]?.epochText).toBeNull()
+    expect(drawingNodes([node({ fence: unknown('unreachable') })], new Map())[0]?.epochText).toBeNull()
   })
 })
 
@@ -69,14 +68,10 @@ describe('what a link looks like', () => {
     expect(rttText(unknown('not-measured'), 'en')).toBeNull()
   })
   it('names the busiest kinds and adds up the rest', () => {
-    expect(
-      rateText(
-        link({ messagesPerSecond: { odd: 4, append: 120.4, heartbeat: 22, other: 1 } }),
-        (key) => key.split('.').at(-1) ?? '',
-        'en',
-      ),
-    ).toBe('append 120 · heartbeat 22 · +5/s')
-    expect(rateText(link(), say, 'en')).toBeNull()
+    expect(rateText(link({ messagesPerSecond: { odd: 4, append: 120.4, heartbeat: 22, other: 1 } }), 'en')).toBe(
+      'append 120 · heartbeat 22 · +5/s',
+    )
+    expect(rateText(link(), 'en')).toBeNull()
   })
   it('is faulted in the direction of the fault only, unless it goes both ways', () => {
     const fault = {

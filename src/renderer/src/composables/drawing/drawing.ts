@@ -3,13 +3,93 @@ import { epochNumber, formatEpoch } from '../epoch/epoch'
 import { isUnknown, type GroupObservation, type Measured, type NodeObservation } from '#core/observation'
 import type { ClusterDerivation, ChainPosition, TopologyLink, TopologyNode } from '#core/observe/types'
 import type { ActiveFault, NodeProcessState } from '#contract/managed'
-import { faultTextOf } from '#contract/state-fields'
+import { faultLabelOf, ROLE_LABELS } from '#contract/field-labels'
+import { t } from '#core/base'
 import type { DrawingLink, DrawingNode, Glyph } from '../../ui/drawing/glyphs'
+import { findLabel, labelIn, tr, translate } from '../../ui/i18n'
 import { numberFormat } from '../../ui/intl'
+import { JOINT_VOTE_LABELS, LINK_STATE_LABELS } from '../labels/members'
 
-export { faultTextOf }
+const EPOCH_LETTERS = {
+  'raft-term': t`T`,
+  ballot: t`B`,
+  view: t`V`,
+  configuration: t`C`,
+  'pg-timeline': t`TL`,
+  'redis-epoch': t`E`,
+  'zab-epoch': t`E`,
+  'leader-epoch': t`E`,
+  'primary-term': t`T`,
+  writer: t`W`,
+}
 
-export type TranslateFn = (key: string, parameters?: Readonly<Record<string, string | number>>) => string
+export const MESSAGE_KIND_LABELS = {
+  append: t`append`,
+  'append-request': t`append`,
+  'append-response': t`append reply`,
+  heartbeat: t`heartbeat`,
+  'heartbeat-request': t`heartbeat`,
+  'heartbeat-response': t`heartbeat reply`,
+  'vote-request': t`vote request`,
+  'vote-response': t`vote`,
+  'pre-vote-request': t`pre-vote request`,
+  'pre-vote-response': t`pre-vote`,
+  snapshot: t`snapshot`,
+  'timeout-now': t`leader transfer`,
+  forward: t`forwarded`,
+  have: t`heartbeat`,
+  read: t`read`,
+  has: t`read reply`,
+  store: t`store`,
+  stored: t`stored`,
+  repair: t`read repair`,
+  hint: t`hinted handoff`,
+  digest: t`digest`,
+  differs: t`digest reply`,
+  state: t`state`,
+  updates: t`updates`,
+  want: t`state request`,
+  alive: t`heartbeat`,
+  behind: t`append rejected`,
+  'pre-prepare': t`pre-prepare`,
+  prepare: t`prepare`,
+  commit: t`commit`,
+  checkpoint: t`checkpoint`,
+  'view-change': t`view change`,
+  'new-view': t`new view`,
+  request: t`request`,
+  status: t`status`,
+  promise: t`promise`,
+  accept: t`accept`,
+  accepted: t.context('drawing')`accepted`,
+  chosen: t`chosen`,
+  confirm: t`confirm`,
+  confirmed: t`confirmed`,
+  decided: t`decided`,
+  learn: t`learn`,
+  refusal: t`rejection`,
+  'read-request': t`read`,
+  'read-response': t`read reply`,
+  'snapshot-offer': t`snapshot offer`,
+  'snapshot-request': t`snapshot request`,
+  'snapshot-chunk': t`snapshot chunk`,
+  'snapshot-response': t`snapshot reply`,
+  batch: t`batch`,
+  entries: t.context('drawing')`entries`,
+  evidence: t`evidence`,
+  stable: t`stable checkpoint`,
+  offer: t`state offer`,
+  fetch: t`fetch`,
+  'fetch-batch': t`batch request`,
+  'fetch-chunk': t`state request`,
+  chunk: t`state chunk`,
+}
+
+export const roleText = (role: string): string => findLabel(ROLE_LABELS, role) ?? role
+
+/** Returns the label of the fault that keeps a responding member from taking over, such as "Not applying". */
+export const faultTextOf = ({ fault }: Pick<TopologyNode, 'fault'>): string | undefined =>
+  fault && translate(faultLabelOf(fault))
 
 /**
  * Returns an edge from each member to the source that it reports following, for clusters without measured links. A
@@ -95,32 +175,25 @@ export function roleKeyOf(
 }
 
 /** Returns the label of a member's role, such as "Follower" or "Leader · Proven Byzantine". */
-export function roleTextOf(node: DrawnMember, processes: ProcessStates, t: TranslateFn): string {
-  const role = t(`drawing.roles.${roleKeyOf(node, processes)}`)
-  const note = node.isProvenByzantine ? t('drawing.roles.byzantine') : faultTextOf(node, t)
+export function roleTextOf(node: DrawnMember, processes: ProcessStates, nameOf = roleText): string {
+  const role = nameOf(roleKeyOf(node, processes))
+  const note = node.isProvenByzantine ? roleText('byzantine') : faultTextOf(node)
   return note === undefined ? role : `${role} · ${note}`
 }
 
-export function drawingNodes(
-  nodes: readonly DrawnMember[],
-  processes: ProcessStates,
-  translate: TranslateFn,
-): readonly DrawingNode[] {
-  // Cache the translations: a thousand members share a few labels.
-  const translated: Record<string, string> = {}
-  const t = (key: string): string => (translated[key] ??= translate(key))
+export function drawingNodes(nodes: readonly DrawnMember[], processes: ProcessStates): readonly DrawingNode[] {
   return nodes.map((node) => {
     const glyph = glyphOf(node, processes)
-    const roleText = roleTextOf(node, processes, t)
+    const role = roleTextOf(node, processes)
     const voting =
       node.half !== undefined
-        ? `${roleText} · ${t(`drawing.halves.${node.half}`)}`
+        ? `${role} · ${labelIn(JOINT_VOTE_LABELS, node.half)}`
         : node.voter || node.place !== undefined
-          ? roleText
-          : `${roleText} · ${t('drawing.nonVoter')}`
+          ? role
+          : `${role} · ${tr`non-voting`}`
     const epoch = isUnknown(node.fence) ? null : node.fence
-    const epochText = epoch === null ? null : `${t(`drawing.epochLetter.${epoch.kind}`)}${formatEpoch(epoch)}`
-    const shownRole = node.stale && glyph !== 'down' ? `${voting} · ${t('drawing.stale')}` : voting
+    const epochText = epoch === null ? null : `${labelIn(EPOCH_LETTERS, epoch.kind)}${formatEpoch(epoch)}`
+    const shownRole = node.stale && glyph !== 'down' ? `${voting} · ${tr`stale`}` : voting
     // The accessible description starts with the visible text.
     const visibleText = [node.name, shownRole, epochText].filter(Boolean).join(' ')
     return {
@@ -135,7 +208,7 @@ export function drawingNodes(
       domain: node.domain,
       fedBy: node.fedBy,
       isHead: node.place === 'head',
-      description: [visibleText, node.stale && glyph === 'down' ? t('drawing.stale') : null, node.domain]
+      description: [visibleText, node.stale && glyph === 'down' ? tr`stale` : null, node.domain]
         .filter(Boolean)
         .join(', '),
     }
@@ -165,23 +238,19 @@ export function ratesOf(link: TopologyLink): readonly { readonly kind: string; r
 /** Number of message kinds listed per link; the rest are summed. */
 const RATE_KINDS_SHOWN = 2
 
-export function rateText(link: TopologyLink, t: TranslateFn, locale: string): string | null {
+export function rateText(link: TopologyLink, locale: string): string | null {
   const rates = ratesOf(link)
   if (rates.length === 0) return null
   const number = numberFormat(locale, { maximumSignificantDigits: 3 })
   const named = rates
     .slice(0, RATE_KINDS_SHOWN)
-    .map((rate) => `${kindText(rate.kind, t)} ${number.format(rate.perSecond)}`)
+    .map((rate) => `${kindText(rate.kind)} ${number.format(rate.perSecond)}`)
   const rest = rates.slice(RATE_KINDS_SHOWN).reduce((sum, rate) => sum + rate.perSecond, 0)
   return `${named.join(' · ')}${rest > 0 ? ` · +${number.format(rest)}` : ''}/s`
 }
 
 /** Translates a message kind; falls back to the protocol's own name for it. */
-export function kindText(kind: string, t: TranslateFn): string {
-  const key = `drawing.kinds.${kind}`
-  const translated = t(key)
-  return translated === key ? kind : translated
-}
+export const kindText = (kind: string): string => findLabel(MESSAGE_KIND_LABELS, kind) ?? kind
 
 export function faultedLinks(faults: readonly ActiveFault[]): ReadonlySet<string> {
   const links = new Set<string>()
@@ -196,7 +265,6 @@ export function faultedLinks(faults: readonly ActiveFault[]): ReadonlySet<string
 export function drawingLinks(
   derivation: ClusterDerivation,
   faults: readonly ActiveFault[],
-  t: TranslateFn,
   locale: string,
 ): readonly DrawingLink[] {
   const names = new Map(derivation.topology.nodes.map((node) => [node.id, node.name]))
@@ -204,20 +272,18 @@ export function drawingLinks(
   const faulted = faultedLinks(faults)
   return derivation.topology.links.map((link) => {
     const rtt = rttText(link.rttMs, locale)
-    const rates = rateText(link, t, locale)
-    const title = t('drawing.linkTitle', { from: names.get(link.from) ?? link.from, to: names.get(link.to) ?? link.to })
+    const rates = rateText(link, locale)
+    const title = tr.context('drawing')`${names.get(link.from) ?? link.from} to ${names.get(link.to) ?? link.to}`
     const isFaulted = faulted.has(`${link.from}>${link.to}`)
     const isUnstable = link.state === 'up' && link.instability !== undefined
-    const stateText = t(`drawing.linkState.${isUnstable ? 'unstable' : link.state}`)
+    const stateText = isUnstable ? tr`unstable` : labelIn(LINK_STATE_LABELS, link.state)
     const behind =
       !derivation.shards &&
       !derivation.store &&
       !staleIds.has(link.from) &&
       derivation.lag.find(({ by, nodeId }) => by === link.from && nodeId === link.to)?.entries
     return {
-      ...(typeof behind === 'bigint' && {
-        lagText: t('route.behind', { amount: numberFormat(locale, {}).format(behind) }),
-      }),
+      ...(typeof behind === 'bigint' && { lagText: tr`${numberFormat(locale, {}).format(behind)} behind` }),
       from: link.from,
       to: link.to,
       state: link.state,
@@ -225,7 +291,7 @@ export function drawingLinks(
       rttText: rtt,
       faulted: isFaulted,
       ...(isUnstable && { unstableText: stateText }),
-      description: [title, stateText, rtt, rates, isFaulted ? t('drawing.faulted') : null]
+      description: [title, stateText, rtt, rates, isFaulted ? tr`fault active` : null]
         .filter((part) => part !== null)
         .join(', '),
     }

@@ -3,9 +3,9 @@
  * for the links of a canvas.
  */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ActiveFault } from '#contract/managed'
 import { drawingKindOf } from '../../ui/drawing/layout'
+import { locale } from '../../ui/i18n'
 import { useDerivation } from '../moments/moments'
 import { useStable, useStableList } from '../moments/useStable'
 import { DRAWN_FIELDS, drawingLinks, drawingNodes, type ProcessStates } from './drawing'
@@ -15,7 +15,6 @@ export function useDrawing(
   processes = (): ProcessStates => new Map(),
   faults = (): readonly ActiveFault[] => [],
 ) {
-  const { t, locale } = useI18n()
   const derivation = useDerivation(clusterId)
   const members = useStableList(() => derivation.value?.topology.nodes ?? [], DRAWN_FIELDS)
   const wires = useStableList(() => derivation.value?.topology.links ?? [], ['from', 'to', 'state'])
@@ -23,9 +22,9 @@ export function useDrawing(
   return {
     kind,
     wires,
-    nodes: useStable(() => drawingNodes(members.value, processes(), t)),
+    nodes: useStable(() => drawingNodes(members.value, processes())),
     links: useStable(() =>
-      kind.value === 'svg' && derivation.value ? drawingLinks(derivation.value, faults(), t, locale.value) : [],
+      kind.value === 'svg' && derivation.value ? drawingLinks(derivation.value, faults(), locale.value) : [],
     ),
   }
 }

@@ -1,8 +1,8 @@
-import { useI18n } from 'vue-i18n'
 import { textOf, type Failure } from '#core/base'
 import { desktopApi } from '../../bridge'
-import { useTranslation } from '../message/useTranslation'
+import { findLabel, locale, tr, translate } from '../../ui/i18n'
 import { openErrorLog } from './error-log'
+import { FAILURE_HINTS, FAILURE_TEXTS } from './labels'
 import { failureDetailOf, type FailureMessage } from './messages'
 
 /**
@@ -10,29 +10,23 @@ import { failureDetailOf, type FailureMessage } from './messages'
  * version, gets the text of its code, plus the English text if it contains specifics.
  */
 export function useFailureFormatter(): (failure: Failure) => FailureMessage {
-  const i18n = useI18n({ useScope: 'global' })
-  const translate = useTranslation()
   const format = (given: Failure): FailureMessage => {
     const message = textOf(given, 'message')
     const failure = { code: given.code, message: translate(message), hint: translate(textOf(given, 'hint')) }
-    if (i18n.locale.value === 'en' || typeof message !== 'string')
+    if (locale.value === 'en' || typeof message !== 'string')
       return { text: failure.message, hint: failure.hint, detail: null }
-    if (!i18n.te(`failures.${failure.code}.text`)) {
+    const text = findLabel(FAILURE_TEXTS, failure.code)
+    if (text === undefined) {
       return {
-        text: i18n.t('failures.other.text'),
+        text: tr`The operation failed.`,
         hint: '',
         detail: [failure.message, failure.hint].filter(Boolean).join(' '),
       }
     }
-    return {
-      text: i18n.t(`failures.${failure.code}.text`),
-      hint: i18n.t(`failures.${failure.code}.hint`),
-      detail: failureDetailOf(failure),
-    }
+    return { text, hint: findLabel(FAILURE_HINTS, failure.code) ?? '', detail: failureDetailOf(failure) }
   }
   return (failure) => ({
     ...format(failure),
-    ...(failure.code === 'internal' &&
-      desktopApi() && { action: { text: i18n.t('errorLog.open'), run: openErrorLog } }),
+    ...(failure.code === 'internal' && desktopApi() && { action: { text: tr`Open the log`, run: openErrorLog } }),
   })
 }

@@ -1,7 +1,8 @@
 /** Formats numbers and times in the user's locale, with units and suitable precision. */
 import { computed, type ComputedRef } from 'vue'
-import { useI18n } from 'vue-i18n'
+import { locale } from '../../ui/i18n'
 import { dateFormat, numberFormat } from '../../ui/intl'
+import { unitText } from '../../ui/span'
 
 const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'] as const
 const SECOND_MS = 1_000
@@ -97,6 +98,5 @@ export function createFormat(locale: string, unit: (name: 'ms' | 's' | 'min' | '
 }
 
 export function useFormat(): ComputedRef<ReturnType<typeof createFormat>> {
-  const { locale, t } = useI18n({ useScope: 'global' })
-  return computed(() => createFormat(locale.value, (name) => t(`ui.units.${name}`)))
+  return computed(() => createFormat(locale.value, unitText))
 }

@@ -110,13 +110,7 @@ describe('incidents at a moment', () => {
 
 it('the report lets no member write Markdown', () => {
   const hostile = part(1_000, 'member', '- ![x](https://a.example)\n\n# <b>`\u001b\u202e')
-  const words = {
-    t: (key: string, values: object) => Object.values(values).join(': ') || key,
-    formatMessage: ({ key }: { key: string }) => key,
-    span: String,
-    clock: String,
-    dated: String,
-  }
+  const words = { formatMessage: ({ key }: { key: string }) => key, span: String, clock: String, dated: String }
   const report = incidentReportOf(
     incident({ what: [hostile.sentence], parts: [hostile] }),
     { name: hostile.sentence.key, engine: 'e' },

@@ -2,10 +2,10 @@
 import { changeCaveats, changeTime, reportedParts, type Incident, type IncidentPart } from '#contract/incidents'
 import { deedsOf, formatLasted, incidentFields } from '#contract/judgement-fields'
 import type { LocalizedMessage } from '#core/observe'
+import { tr } from '../../ui/i18n'
 import { omittedPartCount } from './model'
 
 export interface ReportFormatters {
-  readonly t: (key: string, values: Readonly<Record<string, string | number>>) => string
   readonly formatMessage: (sentence: LocalizedMessage) => string
   readonly span: (ms: number) => string
   readonly clock: (atMs: number) => string
@@ -23,28 +23,26 @@ export const escapeMarkdown = (text: string): string =>
 export function incidentReportOf(
   incident: Incident,
   cluster: { readonly name: string; readonly engine: string },
-  { t, formatMessage, span, clock, dated }: ReportFormatters,
+  { formatMessage, span, clock, dated }: ReportFormatters,
   nowMs = Date.now(),
 ): string {
   const { sinceMs, untilMs, judgement, what, changedFirst = [], notes = [] } = incident
-  const label = (key: string, values = {}): string => t(`incidents.${key}`, values)
-  const fact = (name: string, text: string): string =>
-    `- ${label('report.fact', { name: `**${name}**`, text: escapeMarkdown(text) })}`
+  const fact = (name: string, text: string): string => `- ${tr`${`**${name}**`}: ${escapeMarkdown(text)}`}`
   const facts = [
-    fact(label('report.cluster'), `${cluster.name} (${cluster.engine})`),
-    fact(label('report.began'), dated(sinceMs)),
+    fact(tr`Cluster`, `${cluster.name} (${cluster.engine})`),
+    fact(tr.context('incidents')`Started`, dated(sinceMs)),
     fact(
-      label('report.ended'),
-      untilMs === null ? label('report.lasts') : `${dated(untilMs)} (${formatLasted(incident, span, formatMessage)})`,
+      tr`Ended`,
+      untilMs === null ? tr`ongoing` : `${dated(untilMs)} (${formatLasted(incident, span, formatMessage)})`,
     ),
     ...incidentFields(judgement, nowMs).map(({ label: name, value, detail }) =>
       fact(formatMessage(name), formatMessage(value) + (detail ? ` (${formatMessage(detail)})` : '')),
     ),
-    ...(judgement.nextStep ? [fact(label('advice'), formatMessage(judgement.nextStep.sentence))] : []),
+    ...(judgement.nextStep ? [fact(tr`What to do`, formatMessage(judgement.nextStep.sentence))] : []),
   ]
   const omitted = omittedPartCount(incident)
-  const section = (key: string, entries: readonly Pick<IncidentPart, 'atMs' | 'sentence'>[]): string[] => [
-    entries.length > 0 ? `## ${label(key)}` : '',
+  const section = (heading: string, entries: readonly Pick<IncidentPart, 'atMs' | 'sentence'>[]): string[] => [
+    entries.length > 0 ? `## ${heading}` : '',
     entries.map(({ atMs, sentence }) => `- ${clock(atMs)} ${escapeMarkdown(formatMessage(sentence))}`).join('\n'),
   ]
   const changes = [
@@ -55,13 +53,13 @@ export function incidentReportOf(
     `# ${clock(sinceMs)} ${escapeMarkdown(formatMessage(judgement.title))}`,
     facts.join('\n'),
     escapeMarkdown(what.map(formatMessage).join(' ')),
-    notes.length > 0 ? `## ${label('notes')}` : '',
+    notes.length > 0 ? `## ${tr`Notes`}` : '',
     notes.map(({ atMs, by, text }) => `- ${dated(atMs)} ${escapeMarkdown(`${by}: ${text}`)}`).join('\n'),
-    changes.length > 0 ? `## ${label('changedFirst')}` : '',
+    changes.length > 0 ? `## ${tr`What changed first`}` : '',
     changes.join('\n'),
-    ...section('course', reportedParts(incident)),
-    omitted > 0 ? label('leftOut', { count: omitted }) : '',
-    ...section('done', deedsOf(incident)),
+    ...section(tr`Timeline`, reportedParts(incident)),
+    omitted > 0 ? tr`${omitted} more in the event list.` : '',
+    ...section(tr.context('incidents')`What was done`, deedsOf(incident)),
   ]
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`
 }

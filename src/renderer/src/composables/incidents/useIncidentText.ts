@@ -1,7 +1,7 @@
-import { useI18n } from 'vue-i18n'
 import type { Incident } from '#contract/incidents'
 import type { LocalizedMessage } from '#core/observe'
 import { formatLasted } from '#contract/judgement-fields'
+import { locale } from '../../ui/i18n'
 import { useClusters } from '../clusters/clusters'
 import { useFormat } from '../format/format'
 import { useMessageFormatter } from '../message/useMessageFormatter'
@@ -10,7 +10,6 @@ import { dateFormat } from '../../ui/intl'
 
 /** Returns the formatters for an incident's text, shared by every place that shows it. */
 export function useIncidentText() {
-  const { t, locale } = useI18n({ useScope: 'global' })
   const formatMessage = useMessageFormatter()
   const format = useFormat()
   const clusters = useClusters()
@@ -41,7 +40,7 @@ export function useIncidentText() {
       incidentReportOf(
         incident,
         clusters.byId(incident.clusterId) ?? { name: incident.clusterId, engine: '' },
-        { ...format.value, t, formatMessage, dated },
+        { ...format.value, formatMessage, dated },
         nowMs,
       ),
   }

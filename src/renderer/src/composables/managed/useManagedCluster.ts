@@ -1,11 +1,11 @@
 /** State and actions of a managed cluster, for pages. A failed action shows a toast and returns false. */
 import { computed, shallowRef } from 'vue'
-import { useI18n } from 'vue-i18n'
-import type { Failure, Result } from '#core/base'
+import { t, type Failure, type Result } from '#core/base'
 import type { Behaviour } from '#contract/agent'
 import { CHANGE_CALL, type CancellableOperation } from '#contract/managed-change'
 import { type NodeProcessState, type Fault, type ActiveFault, type ManagedClusterState } from '#contract/managed'
 import { PROTOCOLS, type ProtocolOptions } from '#managed'
+import { labelIn, tr } from '../../ui/i18n'
 import { useClusters } from '../clusters/clusters'
 import { useConsole } from '../connection/console'
 import { useStream } from '../connection/useStream'
@@ -14,13 +14,21 @@ import { useToasts } from '../toasts/toasts'
 import { cutLinks, type NodeAction } from './actions'
 import { useAccess } from '../system/access'
 
+const sandboxFailedLabels = (name: string) => ({
+  kill: t`Could not kill ${name}`,
+  stop: t`Could not stop ${name}`,
+  start: t`Could not start ${name}`,
+  restart: t`Could not restart ${name}`,
+  pause: t`Could not pause ${name}`,
+  resume: t`Could not resume ${name}`,
+})
+
 const NO_FAULTS: readonly ActiveFault[] = []
 
 export type ManagedClusterHandle = ReturnType<typeof useManagedCluster>
 
 export function useManagedCluster(clusterId: string) {
   const access = useAccess()
-  const { t } = useI18n({ useScope: 'global' })
   const client = useConsole()
   const toasts = useToasts()
   const clusters = useClusters()
@@ -67,27 +75,29 @@ export function useManagedCluster(clusterId: string) {
     ),
     toleratesByzantine: computed(() => state.value !== null && PROTOCOLS[state.value.protocol].toleratesByzantine),
     node: (nodeId: string, action: NodeAction) =>
-      runAction(nodeId, t(`sandbox.failed.${action}`, { name: nodeId }), () =>
+      runAction(nodeId, labelIn(sandboxFailedLabels(nodeId), action), () =>
         client.call('sandbox.node', { clusterId, nodeId, action }),
       ),
     addFault: (fault: Fault) =>
-      runAction('addFault', t('sandbox.failed.addFault'), () => client.call('sandbox.addFault', { clusterId, fault })),
+      runAction('addFault', tr`Could not inject the fault`, () =>
+        client.call('sandbox.addFault', { clusterId, fault }),
+      ),
     removeFault: (faultId: string) =>
-      runAction(faultId, t('sandbox.failed.removeFault'), () =>
+      runAction(faultId, tr`Could not clear the fault`, () =>
         client.call('sandbox.removeFault', { clusterId, faultId }),
       ),
     lie: (nodeId: string, behaviour: Behaviour) =>
-      runAction(`lie:${nodeId}`, t('sandbox.failed.lie', { name: nodeId }), () =>
+      runAction(`lie:${nodeId}`, tr`Could not change the behaviour of ${nodeId}`, () =>
         client.call('sandbox.lie', { clusterId, nodeId, behaviour }),
       ),
     trust: (nodeId: string) =>
-      runAction(`trust:${nodeId}`, t('sandbox.failed.trust', { name: nodeId }), () =>
+      runAction(`trust:${nodeId}`, tr`Could not restore trust in ${nodeId}`, () =>
         client.call('sandbox.trust', { clusterId, nodeId }),
       ),
     cancel: (kind: CancellableOperation) =>
-      runAction('cancel', t('operations.cancelFailed'), () => client.call('sandbox.cancel', { clusterId, kind })),
+      runAction('cancel', tr`Could not cancel the change`, () => client.call('sandbox.cancel', { clusterId, kind })),
     healAll: () =>
-      runAction('healAll', t('sandbox.failed.healAll'), () => client.call('sandbox.healAll', { clusterId })),
+      runAction('healAll', tr`Could not heal all faults`, () => client.call('sandbox.healAll', { clusterId })),
     // These calls show no toast; the caller reports the result.
     planOptions: (options: ProtocolOptions) => client.call('sandbox.planOptions', { clusterId, options }),
     setOptions: (options: ProtocolOptions) => client.call('sandbox.setOptions', { clusterId, options }, CHANGE_CALL),

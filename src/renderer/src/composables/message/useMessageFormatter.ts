@@ -3,9 +3,9 @@ import { CONSOLE_MESSAGES } from '#contract/console-messages'
 import { messagesOfRules, standbyTermOf, type EngineRule, type EngineTerms } from '#contract/engines'
 import type { Language } from '#core/base'
 import { renderMessage, type LocalizedMessage, type Templates } from '#core/observe'
+import { withErrnoWords } from '../../ui/errno'
+import { locale } from '../../ui/i18n'
 import { useFormat } from '../format/format'
-import { withErrnoWords } from './errno'
-import { useLanguage } from './useTranslation'
 
 const SHORT_MS = 1_000
 const CACHE_ENTRIES_MAX = 2_000
@@ -34,14 +34,14 @@ function templatesIn(language: Language): Templates {
 
 /** Returns a function that formats a message in the user's language, and in an engine's terms if they are given. */
 export function useMessageFormatter(terms?: () => EngineTerms): (message: LocalizedMessage) => string {
-  const [chosen, format] = [useLanguage(), useFormat()]
+  const format = useFormat()
   function formatNumber(name: string, value: number): string {
     if (name.endsWith('AtMs')) return format.value.clock(value)
     if (name.endsWith('Ms')) return value < SHORT_MS ? format.value.milliseconds(value) : format.value.duration(value)
     return format.value.number(value, Number.isInteger(value) ? 0 : 1)
   }
   return (message) => {
-    const language = chosen.value
+    const language = locale.value
     const known = templatesIn(language)
     const style = { language, isWindow: true, standbyTerm: terms && standbyTermOf(terms()), formatNumber }
     const id = JSON.stringify([style, message])

@@ -1,15 +1,14 @@
 /** The forecast of the database that is nearest to its quota, as of the moment shown. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { roundUp } from '#core/foresight'
 import { isUnknown } from '#core/observation'
+import { tr } from '../../ui/i18n'
 import { useFormat } from '../format/format'
 import { useClusterMoment } from '../moments/moments'
 import { useOutlook } from '../outlook/useOutlook'
 import { useTime } from '../time/time'
 
 export function useForecast(clusterId: string) {
-  const { t } = useI18n()
   const format = useFormat()
   const time = useTime()
   const { moment } = useClusterMoment(clusterId)
@@ -35,18 +34,15 @@ export function useForecast(clusterId: string) {
     return { ...fullest, isFull, item, fullAtMs: item?.forecast.kind === 'expected' ? item.forecast.atMs : null }
   })
   const text = computed(() => {
-    if (forecast.value === null) return t('health.forecast.noQuota')
-    if (forecast.value.isFull) return t('health.forecast.full')
+    if (forecast.value === null) return tr`no quota reported`
+    if (forecast.value.isFull) return tr`full`
     const found = forecast.value.item?.forecast
     if (found?.kind !== 'expected')
-      return t(`health.forecast.${found?.kind === 'not-in-sight' ? 'noTrend' : 'tooEarly'}`)
+      return found?.kind === 'not-in-sight' ? tr`no clear trend` : tr`too little history for a forecast`
     const left = (atMs: number): string => format.value.duration(Math.max(1_000, atMs - time.atMs))
     return found.latestMs === null
-      ? t('health.forecast.fullAfter', { from: left(found.earliestMs) })
-      : t('health.forecast.fullIn', {
-          from: left(found.earliestMs),
-          to: left(time.atMs + roundUp(found.latestMs - time.atMs)),
-        })
+      ? tr`full in ${left(found.earliestMs)} or later`
+      : tr`full in ${left(found.earliestMs)} to ${left(time.atMs + roundUp(found.latestMs - time.atMs))}`
   })
   return { items, forecast, text }
 }

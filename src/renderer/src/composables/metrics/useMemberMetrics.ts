@@ -3,10 +3,12 @@
  * while they are inspected.
  */
 import { computed, shallowRef, watch, type Ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { lagText } from '#contract/activity-fields'
+import { t } from '#core/base'
 import { isUnknown, knownOr, unknown, type Measured, type UnknownReason } from '#core/observation'
 import { LAG_HISTORY_METRICS, lagHistoryOf, lagsOf, leaderOf, replicationLagOf } from '#core/observe'
+import { findLabel, labelIn, tr, translate } from '../../ui/i18n'
+import { UNKNOWN_REASONS } from '../../ui/labels'
 import { highestOf, pointAt, highestWithoutOutliers, type ChartPoint, type ChartSeries } from '../charts/points'
 import type { TimeRange } from '../charts/range'
 import { roundCeiling } from '../charts/scale'
@@ -14,13 +16,55 @@ import { provideCrosshair } from '../charts/useCrosshair'
 import { useMemberStyle } from '../charts/useMemberStyle'
 import { useSeries } from '../charts/useSeries'
 import { useFormat } from '../format/format'
-import { useTranslation } from '../message/useTranslation'
 import { useClusterMoment, useDerivation } from '../moments/moments'
 import { useStable, useStableList } from '../moments/useStable'
 import { TIME_LIMITS, useTime } from '../time/time'
 import { aggregateLine, isUnreported, lagPointsOf, lagValueOf, pointsOf, valueOf } from './model'
 import { CERTIFICATE_ROW, unitOf, type MetricRow } from './rows'
 import { useLagText } from './useLagText'
+
+const HEALTH_ROW_LABELS = {
+  lag: t`Replication lag`,
+  'lag-entries': t.context('health')`Replication lag, in entries`,
+  flush: t`Disk flush`,
+  commit: t.context('health')`Commit`,
+  requests: t.context('health')`Requests`,
+  pending: t`Proposals pending`,
+  failed: t`Proposals failed`,
+  leaders: t`Leader changes`,
+  answer: t`Response time`,
+  memory: t`Memory`,
+  files: t`File descriptors`,
+  clock: t`Clock offset`,
+  database: t`Database`,
+  certificate: t`Certificate expiry`,
+  snapshot: t`Snapshot age`,
+}
+
+const HEALTH_HINTS = {
+  lag: t`how far a replica is behind; “about” is timed by Quorate’s polls`,
+  flush: t`log fsync latency`,
+  commit: t`commit latency, on the same scale as disk flush`,
+  requests: t`per second, including requests from monitoring and other members`,
+  pending: t`not yet committed`,
+  failed: t`rejected or timed out`,
+  leaders: t`per hour, as counted by each member`,
+  answer: t`measured by the console’s polls`,
+  memory: t`resident`,
+  files: t`open files and sockets`,
+  clock: t`lower bound, relative to this computer`,
+  database: t`size on disk`,
+  certificate: t`time left`,
+  snapshot: t`age of the member’s own snapshot, not of a backup`,
+}
+
+const HEALTH_NONE_LABELS = {
+  flush: t`Unknown: no recent write to measure.`,
+  commit: t`Unknown: no recent commit to measure.`,
+  snapshot: t`Unknown: no snapshot has been seen yet.`,
+  certificate: t`Unknown: the connection does not use TLS.`,
+  stopped: t`The cluster is stopped.`,
+}
 
 /** Points per line and in total; a response must fit the message size limit. */
 const LIMITS = { pointsMin: 2, pointsMax: 300, allPointsMax: 24_000 } as const
@@ -175,7 +219,7 @@ export function useMemberMetrics(
     )
     return unit ? lagValueOf(knownOr(lag[unit], 0), unit) : unknown('not-measured')
   }
-  const [translate, currentLagText] = [useTranslation(), useLagText()]
+  const currentLagText = useLagText()
   /** Of one member, or else of any. */
   const isLagEstimate = (atMs: number, id?: string): boolean =>
     lagHistory.value.lines.some(({ nodeId, estimatedAtMs }) => (id ?? nodeId) === nodeId && estimatedAtMs.has(atMs))
@@ -270,46 +314,39 @@ export function useMemberMetrics(
 
 export function useMetricFormatter(clusterId: string) {
   const derivation = useDerivation(clusterId)
-  const { t } = useI18n()
-  const translate = useTranslation()
   const format = useFormat()
   return {
     titleOf: (row: MetricRow): string =>
       row.own
         ? translate(row.own.title)
-        : `${t(`health.rows.${row.lag === 'entries' ? 'lag-entries' : row.id}`)} ${row.percentile ?? ''}`.trim(),
-    hintOf: (row: MetricRow): string => (row.own ? translate(row.own.help) : t(`health.hints.${row.id}`)),
+        : `${row.lag === 'entries' ? tr.context('health')`Replication lag, in entries` : (findLabel(HEALTH_ROW_LABELS, row.id) ?? row.id)} ${row.percentile ?? ''}`.trim(),
+    hintOf: (row: MetricRow): string =>
+      row.own ? translate(row.own.help) : (findLabel(HEALTH_HINTS, row.id) ?? row.id),
     reasonOf: ({ id, percentile }: MetricRow, reason: UnknownReason): string =>
-      t(
-        derivation.value?.state === 'stopped'
-          ? 'health.none.stopped'
-          : reason === 'not-measured' && (percentile || id === 'snapshot')
-            ? `health.none.${id}`
-            : reason === 'not-supported' && id === CERTIFICATE_ROW.id
-              ? 'health.none.certificate'
-              : `ui.unknownBecause.${reason}`,
-      ),
+      derivation.value?.state === 'stopped'
+        ? tr`The cluster is stopped.`
+        : reason === 'not-measured' && (percentile || id === 'snapshot')
+          ? (findLabel(HEALTH_NONE_LABELS, id) ?? id)
+          : reason === 'not-supported' && id === CERTIFICATE_ROW.id
+            ? tr`Unknown: the connection does not use TLS.`
+            : labelIn(UNKNOWN_REASONS, reason),
     textOf: (row: MetricRow, value: number, isEstimate = false): string => {
       if (row.lag === 'seconds') return translate(lagText(value / 1_000, row.lag, isEstimate))
       switch (unitOf(row)) {
         case 'share':
           return format.value.percent(value)
         case 'bytes-per-second':
-          return `${format.value.bytes(value)}/${t('ui.units.s')}`
+          return `${format.value.bytes(value)}/${tr`s`}`
         case 'ms':
           return `${value < 0 ? '−' : ''}${format.value.milliseconds(Math.abs(value))}`
         case 'bytes':
           return format.value.bytes(value)
         case 'rate':
-          return `${format.value.number(value, value > 0 && value < 10 ? 1 : 0)}/${t('ui.units.s')}`
+          return `${format.value.number(value, value > 0 && value < 10 ? 1 : 0)}/${tr`s`}`
         case 'count':
           return format.value.number(value)
         case 'time':
-          return value > NO_EXPIRY_MS
-            ? t('health.endless')
-            : value < 0
-              ? t('health.expired')
-              : format.value.duration(value)
+          return value > NO_EXPIRY_MS ? tr`never` : value < 0 ? tr`expired` : format.value.duration(value)
       }
     },
   }

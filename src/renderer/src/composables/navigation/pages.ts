@@ -2,12 +2,13 @@
 import type { Component } from 'vue'
 import type { NavigationGuard, RouteRecordRaw } from 'vue-router'
 import type { OpenRecording } from '#contract/recordings'
+import type { Translations } from '#core/base'
 import type { ClusterDerivation } from '#core/observe'
 
 declare module 'vue-router' {
   interface RouteMeta {
-    /** Message key of the window title. */
-    readonly title?: string
+    /** The window's title. */
+    readonly title?: Translations
     /** Only an admin of the whole console can use the page. */
     readonly isForAdmins?: true
     /** The page has its own timeline and handles the time shortcuts instead of the time bar. */
@@ -41,15 +42,16 @@ export interface PageBadge {
   readonly tone: 'lost' | 'risk' | 'plain'
 }
 
-/** A page below `/clusters/:clusterId/`. Search also finds it by the message `navigation.words.NAME`. */
+/** A page below `/clusters/:clusterId/`. Search also finds it by its keywords in `commands/search.ts`. */
 export interface ClusterPage {
   readonly name: string
+  readonly label: Translations | ((cluster: ClusterContext) => Translations)
   /** Defaults to `name`. */
   readonly path?: string
   /** Pages with the same `tab` share one tab, as its views. Defaults to `name`. */
   readonly tab?: string | ((cluster: ClusterContext) => string)
-  /** Message key of the tab's label, when this is its first view. Defaults to the page's label. */
-  readonly tabLabel?: string
+  /** The tab's label, when this is its first view. Defaults to the page's label. */
+  readonly tabLabel?: Translations
   /** Position among the pages of a cluster. A tab takes the position of its first view, and opens that view. */
   readonly order: number
   readonly component: () => Promise<Component>
@@ -64,16 +66,15 @@ export interface ClusterPage {
   readonly isRecorded?: true
   /** Defaults to every cluster. */
   readonly appliesTo?: (cluster: ClusterContext) => boolean
-  /** Returns the message key of the label; `shell.tabs.NAME` if undefined. */
-  readonly label?: (cluster: ClusterContext) => string | undefined
   readonly badge?: (cluster: ClusterContext) => PageBadge | undefined
 }
 
 export const SECTIONS = ['incidents', 'functions', 'settings'] as const
 
-/** A tab of an entry of the sidebar. Its label is `navigation.pages.NAME`, and its keywords `navigation.words.NAME`. */
+/** A tab of an entry of the sidebar. */
 export interface SectionPage extends Pick<ClusterPage, 'name' | 'order' | 'component'> {
   readonly section: (typeof SECTIONS)[number]
+  readonly label: Translations
   /** Below `/SECTION/`. Empty for the first tab. */
   readonly path: string
   /** `site-admins`: the user that runs the console, and admins who are granted sites. Defaults to everybody. */

@@ -1,12 +1,11 @@
 import { computed, onScopeDispose, reactive, ref, shallowRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { PREFLIGHT_TIMEOUT_MS, type Refusal } from '#contract/operations'
 import type { OfferedVerb, Plan, VerbInput } from '#contract/plans'
 import type { Failure } from '#core/base'
 import { useNow } from '../../ui/clock'
+import { tr, translate } from '../../ui/i18n'
 import { useConsole } from '../connection/console'
 import { useRequest } from '../connection/useRequest'
-import { useTranslation } from '../message/useTranslation'
 import { useToasts } from '../toasts/toasts'
 import { draftOf, inputOf } from './form'
 import { useOperations, type OperationRequest } from './operations'
@@ -18,8 +17,6 @@ const FINAL: ReadonlySet<Refusal['code']> = new Set(['expired', 'already-applied
 
 /** Takes a verb from its form to a plan, and applies the plan. */
 export function usePlanning({ clusterId, verb: verbId, preset }: OperationRequest, verb: () => OfferedVerb | null) {
-  const { t } = useI18n({ useScope: 'global' })
-  const translate = useTranslation()
   const client = useConsole()
   const operations = useOperations()
   const toasts = useToasts()
@@ -84,7 +81,7 @@ export function usePlanning({ clusterId, verb: verbId, preset }: OperationReques
       PREFLIGHT,
     )
     isApplying.value = false
-    const notStarted = t('operate.notStarted', { title: translate(title) })
+    const notStarted = tr`${translate(title)}: not started`
     if (!result.ok) {
       failure.value = result.error
       if (!isOpen) toasts.fail(translate(title), result.error)

@@ -1,12 +1,11 @@
 import { computed, watch, type ComputedRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { OfferedVerb } from '#contract/plans'
 import { isSubjectOf } from '#contract/verb-subjects'
 import type { MenuEntry } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
 import { useConnection } from '../connection/connection'
 import { useConsole } from '../connection/console'
 import { useRequest } from '../connection/useRequest'
-import { useTranslation } from '../message/useTranslation'
 import { useDerivation, useMoments } from '../moments/moments'
 import { presetForMember } from './form'
 import { useOperations } from './operations'
@@ -46,8 +45,6 @@ const REPAIR = `${PREFIX}repair`
  * enabled, so that the keyboard reaches its reason, and the dialog can give the advice.
  */
 export function useVerbMenu(clusterId: string, memberId: () => string | null) {
-  const { t } = useI18n({ useScope: 'global' })
-  const translate = useTranslation()
   const operations = useOperations()
   const derivation = useDerivation(() => clusterId)
   const verbs = useVerbs(clusterId)
@@ -70,8 +67,8 @@ export function useVerbMenu(clusterId: string, memberId: () => string | null) {
   const entryOf = ({ verb, preset }: VerbChoice): MenuEntry => ({
     id: PREFIX + verb.id,
     text: `${translate(verb.title)}…`,
-    ...(preset.to !== undefined && !verb.whyNot && { hint: t('operate.toThisMember') }),
-    ...(verb.inputs.settings && memberId() !== null && !verb.whyNot && { hint: t('operate.onAllMembers') }),
+    ...(preset.to !== undefined && !verb.whyNot && { hint: tr`to this member` }),
+    ...(verb.inputs.settings && memberId() !== null && !verb.whyNot && { hint: tr`on all members` }),
     ...(verb.whyNot ? { note: translate(verb.whyNot.message) } : { danger: verb.risk === 'can-lose-data' }),
   })
   const repairs = computed(() => choices.value.filter(({ verb }) => isRepairVerb(verb.id)))
@@ -79,7 +76,7 @@ export function useVerbMenu(clusterId: string, memberId: () => string | null) {
     choices.value.flatMap((choice) => {
       if (!isRepairVerb(choice.verb.id)) return entryOf(choice)
       const about = repairs.value.map(({ verb }) => translate(verb.title)).join(' · ')
-      return choice === repairs.value[0] ? { id: REPAIR, text: `${t('operate.repair.title')}…`, about } : []
+      return choice === repairs.value[0] ? { id: REPAIR, text: `${tr`Repair`}…`, about } : []
     }),
   )
   /** Opens the dialog. Ignores the ids of other entries. */

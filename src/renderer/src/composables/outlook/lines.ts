@@ -1,9 +1,13 @@
 /** The lines that a forecast adds to a chart. */
 import type { OutlookItem } from '#contract/outlook'
+import { t } from '#core/base'
+import { labelIn } from '../../ui/i18n'
 import type { ChartSeries } from '../charts/points'
 
+const OUTLOOK_LABELS = { median: t`Forecast`, earliest: t`Earliest`, latest: t.context('outlook')`Latest` }
+
 /** From the last sample to the limit: the median, and both ends of the range. */
-export function forecastLines({ trend, forecast }: OutlookItem, t: (key: string) => string): ChartSeries[] {
+export function forecastLines({ trend, forecast }: OutlookItem): ChartSeries[] {
   if (!trend?.last || forecast.kind !== 'expected') return []
   const start = { x: trend.last.atMs, y: trend.last.value }
   const ends = [
@@ -12,7 +16,9 @@ export function forecastLines({ trend, forecast }: OutlookItem, t: (key: string)
     ['median', forecast.atMs, 'strong'],
   ] as const
   return ends.flatMap(([id, x, colour]) =>
-    x === null ? [] : [{ id, label: t(`outlook.${id}`), colour, dashed: true, points: [start, { x, y: trend.limit }] }],
+    x === null
+      ? []
+      : [{ id, label: labelIn(OUTLOOK_LABELS, id), colour, dashed: true, points: [start, { x, y: trend.limit }] }],
   )
 }
 

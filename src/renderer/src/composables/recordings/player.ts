@@ -1,10 +1,10 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { RECORDING_LIMITS, type OpenRecording, type ShippedRecording } from '#contract/recordings'
 import type { Result } from '#core/base'
 import { chooseRecording, readRecording, type RecordingFile } from '../../bridge/recording-files'
+import { tr } from '../../ui/i18n'
 import { useConsole } from '../connection/console'
 import { useTime } from '../time/time'
 import { useToasts } from '../toasts/toasts'
@@ -14,7 +14,6 @@ const PATIENTLY = { timeoutMs: RECORDING_LIMITS.timeoutMs }
 
 /** Opens, shows and closes recordings. The time bar follows the one whose page is open. Failures show as toasts. */
 export const usePlayer = defineStore('player', () => {
-  const { t } = useI18n({ useScope: 'global' })
   const [client, router, recordings, time, toasts] = [
     useConsole(),
     useRouter(),
@@ -32,13 +31,13 @@ export const usePlayer = defineStore('player', () => {
     async (recording) => {
       time.enter(recording)
       const failure = recording && (await recordings.load(recording.id))
-      if (failure) toasts.fail(t('recordings.notOpened'), failure)
+      if (failure) toasts.fail(tr`The recording could not be opened`, failure)
     },
     { immediate: true, flush: 'sync' },
   )
 
   function reported<Value>(result: Result<Value>): Value | null {
-    if (!result.ok) toasts.fail(t('recordings.notOpened'), result.error)
+    if (!result.ok) toasts.fail(tr`The recording could not be opened`, result.error)
     return result.ok ? result.value : null
   }
 
@@ -71,7 +70,7 @@ export const usePlayer = defineStore('player', () => {
     const closed = await (shipped
       ? client.call('recordings.closeShipped', { name: shipped })
       : client.call('recordings.close', { recordingId: id }))
-    if (!closed.ok) toasts.fail(t('recordings.notClosed'), closed.error)
+    if (!closed.ok) toasts.fail(tr`The recording could not be closed`, closed.error)
   }
 
   return {

@@ -1,202 +1,214 @@
-/** A catalogue key with its parameters, which may be nested phrases. Describes an event or a fault. */
+/** Words the faults and events of a simulation. */
+import { t } from '#core/base'
 import { PROTOCOLS } from '#managed/core/protocols'
 import type { FaultEvent, SimulationPlan, TraceEvent } from '#managed/sim'
+import { findLabel, labelIn, tr } from '../../ui/i18n'
 
-export interface Phrase {
-  readonly key: string
-  readonly parameters: Readonly<Record<string, string | number | Phrase>>
+const SIMULATOR_MOMENT_LABELS = {
+  idle: t`once the cluster is idle`,
+  election: t.context('simulator')`during the next election`,
+  snapshot: t.context('simulator')`while a snapshot is taken`,
+  reconfiguration: t`during a membership change`,
+  'state-transfer': t`during a state transfer`,
+  'in-idle': t`once the cluster is idle`,
+  'in-election': t.context('simulator')`during the next election`,
+  'in-snapshot': t.context('simulator')`right after a snapshot`,
+  'in-reconfiguration': t`during a membership change`,
+  'in-state-transfer': t`during a state transfer`,
+  'write-in-flight': t.context('simulator')`while its disk is writing`,
+  elected: t.context('simulator')`as soon as a leader is elected`,
+  committed: t.context('simulator')`as soon as something is committed`,
 }
-type Translate = (key: string, parameters: Readonly<Record<string, string | number>>) => string
 
-export function translatePhrase({ key, parameters }: Phrase, t: Translate): string {
-  return t(
-    key,
-    Object.fromEntries(
-      Object.entries(parameters).map(([name, value]) => [
-        name,
-        typeof value === 'object' ? translatePhrase(value, t) : value,
-      ]),
-    ),
-  )
+const simulatorEpochLabels = (epoch: string) => ({
+  'primary-backup': t`configuration ${epoch}`,
+  chain: t`configuration ${epoch}`,
+  raft: t`term ${epoch}`,
+  paxos: t`ballot ${epoch}`,
+  pbft: t`view ${epoch}`,
+})
+
+const SIMULATOR_ROLE_LABELS = {
+  follower: t.context('simulator')`a follower`,
+  'pre-candidate': t`a pre-candidate`,
+  candidate: t`a candidate`,
+  leader: t.context('simulator')`the leader`,
+  learner: t`a learner`,
+  primary: t`the primary`,
+  replica: t`a replica`,
 }
 
-const placeholderPhrase = (which: string): Phrase => ({ key: `simulator.whoever.${which}`, parameters: {} })
+const completionLabels = ({ client, f, key, value }: { client: string; f: string; key: string; value: string }) => ({
+  ok: t`${client} receives: ${f} ${key} ${value}`,
+  fail: t`${client} is rejected: ${f} ${key}`,
+  unknown: t`${client} gets no response: ${f} ${key}`,
+})
+
+const phaseLabels = (core: string) => ({
+  liveness: t`A quorum is healed: ${core}`,
+  quiet: t`Clients stop; all members must converge`,
+  ended: t`End of the run`,
+})
+
 /** Returns a member's name, or the phrase for the role that selects the member. */
-const nodeOrRole = (node: string): string | Phrase =>
-  node === 'leader' || node === 'follower' ? placeholderPhrase(node) : node
+const nodeOrRole = (node: string): string =>
+  node === 'leader' ? tr`the current leader` : node === 'follower' ? tr`a follower` : node
 const percent = (share: number): number => Math.round(share * 1000) / 10
 
 /** Describes a planned fault, including its trigger if it has one. */
-export function plannedPhrase(fault: FaultEvent): Phrase {
-  const phrase = faultPhrase(fault)
-  return fault.when === undefined
-    ? phrase
-    : {
-        key: 'simulator.waiting-for',
-        parameters: { fault: phrase, moment: { key: `simulator.moments.${fault.when}`, parameters: {} } },
-      }
-}
+export const plannedText = (fault: FaultEvent): string =>
+  fault.when === undefined ? faultText(fault) : tr`${faultText(fault)}, ${labelIn(SIMULATOR_MOMENT_LABELS, fault.when)}`
 
-export function faultPhrase(fault: FaultEvent): Phrase {
-  const key =
-    fault.kind === 'partition'
-      ? `partition-${fault.shape}`
-      : fault.kind === 'transfer-leadership' && fault.to === null
-        ? 'transfer-leadership-any'
-        : fault.kind
-  return { key: `simulator.faults.${key}`, parameters: parametersOf(fault) }
-}
-
-function parametersOf(fault: FaultEvent): Phrase['parameters'] {
+export function faultText(fault: FaultEvent): string {
   switch (fault.kind) {
     case 'crash':
+      return tr`${nodeOrRole(fault.node)} crashes`
     case 'pause':
+      return tr`${nodeOrRole(fault.node)} is paused`
     case 'torn-write':
+      return tr`${nodeOrRole(fault.node)} crashes during a write`
     case 'bit-rot':
+      return tr`A bit flips on the disk of ${nodeOrRole(fault.node)}`
     case 'misdirected-write':
+      return tr`The disk of ${nodeOrRole(fault.node)} misdirects a write`
     case 'misdirected-read':
+      return tr`The disk of ${nodeOrRole(fault.node)} misdirects a read`
     case 'fsync-error':
+      return tr`A flush fails on ${nodeOrRole(fault.node)}`
     case 'disk-full':
+      return tr`The disk of ${nodeOrRole(fault.node)} is full`
     case 'lying-disk':
+      return tr`The disk of ${nodeOrRole(fault.node)} falsely reports a flush`
     case 'disk-loss':
+      return tr`${nodeOrRole(fault.node)} and its disk are permanently lost`
     case 'memory-flip':
+      return tr`A bit flips in the memory of ${nodeOrRole(fault.node)}`
     case 'disk-stall':
-      return { node: nodeOrRole(fault.node) }
+      return tr.context('simulator')`The disk of ${nodeOrRole(fault.node)} stalls`
     case 'slow-disk':
-      return { node: nodeOrRole(fault.node), ms: fault.byMs }
+      return tr`Each flush of ${nodeOrRole(fault.node)} takes ${fault.byMs} ms longer`
     case 'lossy-link':
-      return { node: nodeOrRole(fault.node), percent: percent(fault.share) }
+      return tr`${percent(fault.share)} % of the messages from and to ${nodeOrRole(fault.node)} are lost`
     case 'power-loss':
-      return {}
-    case 'partition':
-      return partitionParameters(fault)
+      return tr`All members lose power`
     case 'loss':
+      return tr`${percent(fault.share)} % of messages are lost`
     case 'duplication':
+      return tr`${percent(fault.share)} % of messages are duplicated`
     case 'reordering':
-      return { percent: percent(fault.share) }
+      return tr`${percent(fault.share)} % of messages are reordered`
     case 'clog':
-      return { from: nodeOrRole(fault.from), to: nodeOrRole(fault.to) }
-    case 'late':
-      return {
-        messages: fault.messages?.join(', ') ?? placeholderPhrase('kind'),
-        from: fault.from ?? placeholderPhrase('member'),
-        to: fault.to ?? placeholderPhrase('member'),
-        ms: fault.byMs,
-      }
+      return tr`Messages from ${nodeOrRole(fault.from)} to ${nodeOrRole(fault.to)} are held`
     case 'delay':
-      return { factor: Math.round(fault.factor * 10) / 10 }
+      return tr`The network is ${Math.round(fault.factor * 10) / 10} times slower`
     case 'drop':
-      return { from: fault.from, to: fault.to, nth: fault.nth }
+      return tr`Message ${fault.nth} from ${fault.from} to ${fault.to} is lost`
     case 'clock-jump':
-      return { node: nodeOrRole(fault.node), seconds: Math.round(fault.byMs / 100) / 10 }
+      return tr`The clock of ${nodeOrRole(fault.node)} jumps by ${Math.round(fault.byMs / 100) / 10} s`
     case 'clock-drift':
-      return { node: nodeOrRole(fault.node), rate: Math.round(fault.rate * 100) / 100 }
+      return tr`The clock of ${nodeOrRole(fault.node)} runs at ${Math.round(fault.rate * 100) / 100} times its speed`
+    case 'partition':
+      return partitionText(fault)
+    case 'late': {
+      const [from, to] = [fault.from ?? tr`any member`, fault.to ?? tr`any member`]
+      return tr`Messages from ${from} to ${to} are ${fault.byMs} ms late (${fault.messages?.join(', ') ?? tr`all kinds`})`
+    }
     case 'transfer-leadership':
-      return fault.to === null ? {} : { node: nodeOrRole(fault.to) }
-    case 'change-members':
-      return {
-        changes: fault.changes
-          .map((change) => (change.kind === 'remove' ? `−${change.id}` : `+${change.id} (${change.member})`))
-          .join(', '),
-      }
+      return fault.to === null
+        ? tr`Leadership is transferred`
+        : tr`Leadership is transferred to ${nodeOrRole(fault.to)}`
+    case 'change-members': {
+      const changes = fault.changes.map((change) =>
+        change.kind === 'remove' ? `−${change.id}` : `+${change.id} (${change.member})`,
+      )
+      return tr`Membership change: ${changes.join(', ')}`
+    }
   }
 }
 
-function partitionParameters(fault: Extract<FaultEvent, { kind: 'partition' }>): Phrase['parameters'] {
+function partitionText(fault: Extract<FaultEvent, { kind: 'partition' }>): string {
   switch (fault.shape) {
     case 'groups':
-      return { groups: fault.groups.map((group) => group.join(' ')).join(' | ') }
-    case 'one-way':
-      return {
-        from: fault.from.length === 1 ? nodeOrRole(fault.from[0] ?? '') : fault.from.join(', '),
-        to: fault.to.join(', '),
-      }
+      return tr`Partition: ${fault.groups.map((group) => group.join(' ')).join(' | ')}`
+    case 'one-way': {
+      const from = fault.from.length === 1 ? nodeOrRole(fault.from[0] ?? '') : fault.from.join(', ')
+      return tr`${from} cannot reach ${fault.to.join(', ')}`
+    }
     case 'ring':
-      return {}
+      return tr`Each member reaches only its neighbours`
     case 'bridge':
-      return { node: nodeOrRole(fault.bridge) }
+      return tr`Only ${nodeOrRole(fault.bridge)} reaches both halves`
     case 'isolate':
-      return { node: nodeOrRole(fault.node) }
+      return tr`${nodeOrRole(fault.node)} is isolated`
   }
 }
 
-/** Catalogue keys of the simulator's crash reasons. A reason reported by a node itself is shown verbatim. */
-const CRASH_REASON_KEYS: Readonly<Record<string, string>> = {
-  'it is killed': 'killed',
-  'it is killed in the middle of a write': 'torn',
-  'the power fails': 'power',
-  'its machine is restarted': 'restarted',
-  'it stays down': 'down',
-  'its storage has failed': 'storage',
+/** By the simulator's own words. A reason reported by a node itself is shown verbatim. */
+const CRASH_REASONS = {
+  'it is killed': t`it is killed`,
+  'it is killed in the middle of a write': t`it is killed during a write`,
+  'the power fails': t`the power fails`,
+  'its machine is restarted': t`its machine is restarted`,
+  'it stays down': t`it stays down`,
+  'its storage has failed': t`its storage has failed`,
 }
-const crashReason = (reason: string): string | Phrase =>
-  CRASH_REASON_KEYS[reason] === undefined
-    ? reason
-    : { key: `simulator.ends.${CRASH_REASON_KEYS[reason]}`, parameters: {} }
 
 /** Describes an event for the event list. */
-export function eventPhrase(event: TraceEvent, protocol: SimulationPlan['protocol']): Phrase {
-  const epoch = (text: string): Phrase => ({ key: `simulator.epochs.${protocol}`, parameters: { epoch: text } })
-  const phrase = (parameters: Phrase['parameters'], key: string = event.kind): Phrase => ({
-    key: `simulator.events.${key}`,
-    parameters,
-  })
+export function eventText(event: TraceEvent, protocol: SimulationPlan['protocol']): string {
+  const epoch = (value: string): string => findLabel(simulatorEpochLabels(value), protocol) ?? value
   switch (event.kind) {
     case 'sent':
+      return tr`${event.message} from ${event.from} to ${event.to}`
     case 'delivered':
+      return tr`${event.message} from ${event.from} reaches ${event.to}`
     case 'dropped':
-      return phrase({ from: event.from, to: event.to, message: event.message })
-    case 'role':
-      return phrase({
-        node: event.node,
-        role: { key: `simulator.roles.${PROTOCOLS[protocol].roles[event.role] ?? event.role}`, parameters: {} },
-        epoch: epoch(event.epoch),
-      })
+      return tr`${event.message} from ${event.from} to ${event.to} is lost`
     case 'term':
-      return phrase({ node: event.node, epoch: epoch(event.epoch) })
-    case 'leader':
-      return event.leader === null
-        ? phrase({ node: event.node, epoch: epoch(event.epoch) }, 'no-leader')
-        : phrase(
-            { node: event.node, leader: event.leader, epoch: epoch(event.epoch) },
-            event.leader === event.node ? 'leads' : 'leader',
-          )
-    case 'members':
-      return phrase(
-        { node: event.node, members: event.members.join(', ') },
-        event.members.length === 0 ? 'no-member' : 'members',
-      )
+      return tr`${event.node} enters ${epoch(event.epoch)}`
     case 'misbehaviour':
-      return phrase({ node: event.node, of: event.of, what: event.what })
+      return tr`${event.node} proves that ${event.of} violated the protocol: ${event.what}`
     case 'crash':
-      return phrase({ node: event.node, why: crashReason(event.why) })
+      return tr`${event.node} stops: ${findLabel(CRASH_REASONS, event.why) ?? event.why}`
     case 'restart':
-      return phrase({ node: event.node, n: event.records })
+      return tr`${event.node} restarts with ${event.records} records`
     case 'rotten':
-      return phrase({ node: event.node, why: event.why })
-    case 'fault-began':
-      return faultPhrase(event.what)
+      return tr`${event.node} fails to start: ${event.why}`
     case 'fault-ended':
-      return phrase({ fault: faultPhrase(event.what) })
+      return tr`Ended: ${faultText(event.what)}`
     case 'invoked':
-      return phrase({ client: event.client, f: event.f, key: event.key, value: event.value ?? '' })
-    case 'completed':
-      return phrase(
-        { client: event.client, f: event.f, key: event.key, value: event.value ?? '' },
-        event.outcome === 'ok' && event.f === 'read' && event.value === null
-          ? 'completed-nothing'
-          : `completed-${event.outcome}`,
-      )
+      return tr`${event.client} requests: ${event.f} ${event.key} ${event.value ?? ''}`
     case 'committed':
-      return phrase({ node: event.node, from: event.from, to: event.to })
+      return tr`${event.node} learns that ${event.from} to ${event.to} are committed`
     case 'applied':
-      return phrase({ node: event.node, order: event.order, command: event.command })
-    case 'snapshot':
-      return phrase({ node: event.node, index: event.index }, `snapshot-${event.what}`)
-    case 'phase':
-      return phrase({ core: event.core.join(', ') }, `phase-${event.phase}`)
+      return tr`${event.node} applies ${event.command}`
     case 'violated':
-      return phrase({ invariant: event.violation.invariant, message: event.violation.message })
+      return tr`${event.violation.invariant} is violated: ${event.violation.message}`
+    case 'role': {
+      const role = PROTOCOLS[protocol].roles[event.role] ?? event.role
+      return tr`${event.node} becomes ${findLabel(SIMULATOR_ROLE_LABELS, role) ?? role} in ${epoch(event.epoch)}`
+    }
+    case 'leader':
+      if (event.leader === null) return tr`${event.node} knows no leader in ${epoch(event.epoch)}`
+      return event.leader === event.node
+        ? tr`${event.node} considers itself leader of ${epoch(event.epoch)}`
+        : tr`${event.node} follows ${event.leader} in ${epoch(event.epoch)}`
+    case 'members':
+      return event.members.length === 0
+        ? tr`${event.node} is no longer a member`
+        : tr`${event.node} sees the members ${event.members.join(', ')}`
+    case 'fault-began':
+      return faultText(event.what)
+    case 'completed': {
+      const { client, f, key, value, outcome } = event
+      if (outcome === 'ok' && f === 'read' && value === null) return tr`${client} receives: ${key} has no value`
+      return labelIn(completionLabels({ client, f, key, value: value ?? '' }), outcome)
+    }
+    case 'snapshot':
+      return event.what === 'taken'
+        ? tr`${event.node} took a snapshot at ${event.index}`
+        : tr`${event.node} installed a snapshot at ${event.index}`
+    case 'phase':
+      return labelIn(phaseLabels(event.core.join(', ')), event.phase)
   }
 }
 

@@ -1,10 +1,9 @@
 /** A cluster as its header and the overview show it: state, headline with evidence, remarks, then fields. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { fieldsOf, rosterFields, type Words } from '#contract/state-fields'
 import { besideEvidence, conditionOf, lineOf, remarksOf } from '#core/observe'
+import { tr, translate } from '../../ui/i18n'
 import { useFormat } from '../format/format'
-import { useTranslation } from '../message/useTranslation'
 import { useMoments } from '../moments/moments'
 import { useStable } from '../moments/useStable'
 import { useRanking } from '../ranking/ranking'
@@ -13,10 +12,8 @@ import { useOwnMessageFormatter, useTerms } from './useTerms'
 const withoutStop = (text: string): string => text.replace(/[.。]$/, '')
 
 export function useClusterState(clusterId: () => string) {
-  const { t } = useI18n({ useScope: 'global' })
   const [ranking, format, formatMessage] = [useRanking(), useFormat(), useOwnMessageFormatter(clusterId)]
   const [moments, terms] = [useMoments(), useTerms(clusterId)]
-  const translate = useTranslation()
   const summary = computed(() => moments.summaryOf(clusterId()).value)
   /** Only an open cluster and a past moment have one. */
   const derivation = computed(() => moments.derivationOf(clusterId()).value)
@@ -24,7 +21,14 @@ export function useClusterState(clusterId: () => string) {
   const state = useStable(() => {
     const status = ranking.statusOf(clusterId())
     const condition = ranking.shownConditionOf(clusterId())
-    if (status === null) return { condition, headline: t('shell.header.waiting'), evidence: '', line: '', remarks: [] }
+    if (status === null)
+      return {
+        condition,
+        headline: tr`Waiting for the first response from the cluster’s members.`,
+        evidence: '',
+        line: '',
+        remarks: [],
+      }
     const { key, parameters } = besideEvidence(status.sentence, summary.value?.evidenceKey)
     const whole = formatMessage({ key, parameters })
     const evidenceKey = status.writes === summary.value?.status.writes && summary.value.evidenceKey
@@ -45,7 +49,6 @@ export function useClusterState(clusterId: () => string) {
   const membersCondition = computed(() => conditionOf(ranking.statusOf(clusterId())))
   const fields = useStable(() => {
     const words: Words = {
-      t: (key, parameters = {}) => t(key, parameters, Number(parameters['n'] ?? 1)),
       role: terms.role,
       roles: terms.roles,
       terms: terms.own.value,

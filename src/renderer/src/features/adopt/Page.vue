@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** Adopts a cluster that another console left on its hosts. */
 import { ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { CREATE_TIMEOUT_MS } from '#contract/managed'
 import { useConsole, useFailureFormatter, useHosts, useRequest, useToasts } from '../../composables'
+import { HOST_STATE_LABELS } from '../../composables/labels/hosts'
 import { Button, FailureNotice, Field, Panel, TextInput } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
 
-const { t } = useI18n()
 const describeFailure = useFailureFormatter()
 const router = useRouter()
 const client = useConsole()
@@ -31,7 +31,7 @@ const { run, busy, failure } = useRequest((signal: AbortSignal) =>
 async function submit(): Promise<void> {
   const result = busy.value ? null : await run()
   if (!result?.ok) return
-  toasts.show(t('hosts.takeUp.done', { name: result.value.name }))
+  toasts.show(tr`${result.value.name} was adopted`)
   await router.push({ name: 'topology', params: { clusterId: result.value.id } })
 }
 </script>
@@ -39,32 +39,39 @@ async function submit(): Promise<void> {
 <template>
   <form class="page" novalidate @submit.prevent="submit">
     <header>
-      <h1>{{ t('hosts.takeUp.title') }}</h1>
-      <p class="q-muted">{{ t('hosts.takeUp.text') }}</p>
+      <h1>{{ tr`Adopt a cluster` }}</h1>
+      <p class="q-muted">
+        {{
+          tr`Manage a cluster that another Quorate console started on your hosts, even if that console is lost. Its members keep running.`
+        }}
+      </p>
     </header>
     <Panel>
       <div class="fields">
-        <Field :label="t('hosts.form.columns.host')" required :hint="t('hosts.takeUp.hostHint')"
+        <Field
+          :label="tr`Host`"
+          required
+          :hint="tr`The SSH name of any host in the cluster. You need SSH access to a majority of its hosts.`"
           ><TextInput v-model="host" mono placeholder="db1" :maxlength="1024"
         /></Field>
-        <Field :label="t('hosts.takeUp.name')" :hint="t('hosts.takeUp.nameHint')"
+        <Field :label="tr`Cluster name`" :hint="tr`Only needed if the host runs several clusters.`"
           ><TextInput v-model="name" :maxlength="60"
         /></Field>
-        <Field :label="t('hosts.form.config')" :hint="t('hosts.form.configHint')"
+        <Field :label="tr`Custom SSH configuration`" :hint="tr`Same as ssh -F. The path is saved with the cluster.`"
           ><TextInput v-model="sshConfig" mono placeholder="~/.ssh/config" :maxlength="1024"
         /></Field>
         <FailureNotice
           v-if="failure"
           severity="critical"
           :words="describeFailure(failure)"
-          :title="t('hosts.takeUp.failed')"
+          :title="tr`Could not adopt the cluster`"
         />
         <div class="foot">
-          <span class="faint" role="status">{{ busy ? t(`hosts.states.${hosts.stateOf(host.trim())}`) : '' }}</span>
-          <Button variant="quiet" @press="router.back()">{{ t('attach.cancel') }}</Button>
-          <Button variant="primary" type="submit" :disabled="host.trim() === ''" :busy="busy">{{
-            t('hosts.takeUp.go')
-          }}</Button>
+          <span class="faint" role="status">{{
+            busy ? labelIn(HOST_STATE_LABELS, hosts.stateOf(host.trim())) : ''
+          }}</span>
+          <Button variant="quiet" @press="router.back()">{{ tr`Cancel` }}</Button>
+          <Button variant="primary" type="submit" :disabled="host.trim() === ''" :busy="busy">{{ tr`Adopt` }}</Button>
         </div>
       </div>
     </Panel>

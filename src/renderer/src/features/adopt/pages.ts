@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
@@ -6,7 +7,7 @@ export default {
       path: '/adopt',
       name: 'adopt',
       component: () => import('./Page.vue'),
-      meta: { title: 'hosts.takeUp.title', isForAdmins: true, noTime: true },
+      meta: { title: t`Adopt a cluster`, isForAdmins: true, noTime: true },
     },
     { path: '/take-up', redirect: '/adopt' },
   ],

@@ -4,7 +4,6 @@
  * unfolds them into their alerts and events.
  */
 import { computed, defineAsyncComponent, reactive, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { CheckCheck } from 'lucide-vue-next'
 import { affectedClusterIds, type Incident } from '#contract/incidents'
@@ -23,9 +22,12 @@ import {
 import { INCIDENT_STATES, isRecorded, sectionsOf } from '../../composables/incidents/rows'
 import { useIncidentRows } from '../../composables/incidents/useIncidentRows'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
+import { FLEET_STATE_LABELS, INCIDENT_STANDING_LABELS } from '../../composables/labels/incidents'
 import { usePlayer } from '../../composables/recordings/player'
 import { Button, EmptyState, FailureNotice, LoadingState, Panel, Segmented, Select, TextInput } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
 import DisabledRules from './DisabledRules.vue'
+import { FLEET_SHOWN_LABELS, INCIDENT_LABELS } from './labels'
 import ReportDialog from './ReportDialog.vue'
 import { hasWords } from './search'
 import SilenceList from './SilenceList.vue'
@@ -33,7 +35,6 @@ import SilenceList from './SilenceList.vue'
 const props = defineProps<{ clusterId?: string }>()
 const EventList = defineAsyncComponent(() => import('./events/EventList.vue'))
 const PAGE_ROWS = 50
-const { t } = useI18n()
 const [incidents, clusters, toasts] = [useIncidents(), useClusters(), useToasts()]
 const [incidentText, formatMessage, describe] = [useIncidentText(), useMessageFormatter(), useFailureFormatter()]
 const { rows, isRead, failure } = useIncidentRows(props.clusterId)
@@ -48,14 +49,17 @@ const shown = computed({
 
 const filter = reactive({ text: '', state: '', severity: '', clusterId: props.clusterId ?? '' })
 const options = computed(() => ({
-  shown: (['incidents', 'events'] as const).map((value) => ({ value, text: t(`fleet.shown.${value}`) })),
-  state: ['', ...INCIDENT_STATES].map((value) => ({ value, text: t(`fleet.states.${value || 'all'}`) })),
-  severity: ['', ...SEVERITIES.toReversed()].map((value) => ({
+  shown: (['incidents', 'events'] as const).map((value) => ({ value, text: labelIn(FLEET_SHOWN_LABELS, value) })),
+  state: (['', ...INCIDENT_STATES] as const).map((value) => ({
     value,
-    text: t(value ? `incidents.standing.${value}` : 'receivers.severities.info'),
+    text: labelIn(FLEET_STATE_LABELS, value || 'all'),
+  })),
+  severity: (['', ...SEVERITIES.toReversed()] as const).map((value) => ({
+    value,
+    text: value ? labelIn(INCIDENT_STANDING_LABELS, value) : tr`All severities`,
   })),
   cluster: [
-    { value: '', text: t('access.allClusters') },
+    { value: '', text: tr`All clusters` },
     ...(clusters.list ?? []).map(({ id }) => ({ value: id, text: clusters.nameOf(id) })),
   ],
 }))
@@ -64,7 +68,7 @@ watch(
   () => filter.clusterId,
   async (clusterId) => {
     const failed = await incidents.read(clusterId || null, 0, incidents.horizonMs)
-    if (failed) toasts.fail(t('incidents.unavailable'), failed)
+    if (failed) toasts.fail(tr`Could not load incidents`, failed)
   },
 )
 
@@ -95,25 +99,25 @@ const sections = computed(() => sectionsOf(matching.value.slice(0, rowsMax.value
 <template>
   <div class="q-page" :class="{ filled: shown === 'events' }">
     <div class="q-toolbar">
-      <Segmented v-model="shown" :label="t('fleet.show')" :options="options.shown" />
+      <Segmented v-model="shown" :label="tr`Show`" :options="options.shown" />
       <TextInput
         v-model="filter.text"
         type="search"
-        :label="t('events.text')"
-        :placeholder="t('events.text')"
+        :label="tr`Filter by text`"
+        :placeholder="tr`Filter by text`"
         :maxlength="200"
       />
       <template v-if="shown === 'incidents'">
-        <Select v-model="filter.state" :label="t('fleet.state')" :options="options.state" />
-        <Select v-model="filter.severity" :label="t('fleet.severity')" :options="options.severity" />
+        <Select v-model="filter.state" :label="tr`State`" :options="options.state" />
+        <Select v-model="filter.severity" :label="tr`Severity`" :options="options.severity" />
       </template>
-      <Select v-if="!clusterId" v-model="filter.clusterId" :label="t('fleet.cluster')" :options="options.cluster" />
+      <Select v-if="!clusterId" v-model="filter.clusterId" :label="tr`Cluster`" :options="options.cluster" />
       <span class="q-grow" />
       <Button v-if="!clusterId && access.canAll('operate')" @press="$router.push({ name: 'log-files' })">{{
-        t('logFiles.open')
+        tr`Diagnose log files…`
       }}</Button>
-      <Button v-if="!clusterId && access.canAll('operate')" @press="player.pick()">{{ t('recordings.open') }}</Button>
-      <Button v-if="!player.current" @press="isReporting = true">{{ t('fleet.report.open') }}</Button>
+      <Button v-if="!clusterId && access.canAll('operate')" @press="player.pick()">{{ tr`Open a recording…` }}</Button>
+      <Button v-if="!player.current" @press="isReporting = true">{{ tr`Report…` }}</Button>
     </div>
     <EventList
       v-if="shown === 'events'"
@@ -122,19 +126,19 @@ const sections = computed(() => sectionsOf(matching.value.slice(0, rowsMax.value
       :cluster-id="filter.clusterId || undefined"
     />
     <template v-else>
-      <FailureNotice v-if="failure" :words="describe(failure)" :title="t('incidents.unavailable')" />
+      <FailureNotice v-if="failure" :words="describe(failure)" :title="tr`Could not load incidents`" />
       <LoadingState v-else-if="!isRead && rows.length === 0" />
       <Panel v-else-if="matching.length === 0 && listed.length > 0" flush
-        ><EmptyState :title="t('fleet.noMatch')"
+        ><EmptyState :title="tr`Nothing matches the filters`"
       /></Panel>
       <Panel v-else-if="listed.every(({ state }) => state === 'resolved')" flush>
-        <EmptyState :icon="CheckCheck" :title="t('incidents.nothingOpen')" />
+        <EmptyState :icon="CheckCheck" :title="tr`No open incidents`" />
       </Panel>
-      <Panel v-for="[name, own] of sections" :key="name" flush :heading="t(`incidents.${name}`)">
+      <Panel v-for="[name, own] of sections" :key="name" flush :heading="labelIn(INCIDENT_LABELS, name)">
         <IncidentList :rows="own" :cluster-id="clusterId" />
       </Panel>
       <p v-if="matching.length > rowsMax">
-        <Button size="s" @press="rowsMax += PAGE_ROWS">{{ t('fleet.older') }}</Button>
+        <Button size="s" @press="rowsMax += PAGE_ROWS">{{ tr`Show older incidents` }}</Button>
       </p>
       <template v-if="clusterId">
         <SilenceList v-if="!player.current" :cluster-id="clusterId" />

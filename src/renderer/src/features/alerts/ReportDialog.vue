@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The report of a period, for a shift handover. */
 import { computed, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { INCIDENTS_LISTED_MAX } from '#contract/incidents'
 import type { Result } from '#core/base'
 import { saveFile } from '../../bridge/desktop'
@@ -11,13 +10,13 @@ import { toDateTimeInput } from '../../composables/format/date-input'
 import { escapeMarkdown } from '../../composables/incidents/report'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
 import { CopyButton, FailureNotice, Field, DateTimeInput } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ clusterId: string | null }>()
 const emit = defineEmits<{ close: [] }>()
 const [SHIFT_MS, MINUTE_MS] = [12 * 3_600_000, 60_000]
-const { t } = useI18n()
 const [client, time, describe, incidentText] = [useConsole(), useTime(), useFailureFormatter(), useIncidentText()]
-const scope = props.clusterId === null ? t('access.allClusters') : useClusters().nameOf(props.clusterId)
+const scope = props.clusterId === null ? tr`All clusters` : useClusters().nameOf(props.clusterId)
 const [from, until] = [ref(toDateTimeInput(time.atMs - SHIFT_MS)), ref(toDateTimeInput(time.atMs + MINUTE_MS))]
 const period = computed(() => ({ fromMs: Date.parse(from.value), toMs: Date.parse(until.value) }))
 const isValid = computed(() => period.value.fromMs >= 0 && period.value.fromMs < period.value.toMs)
@@ -37,17 +36,16 @@ watch(period, () => isValid.value && run(), { immediate: true })
 const isReady = computed(() => isValid.value && !busy.value && failure.value === null)
 const summary = computed(() => {
   const all = listed.value ?? []
-  const count = t('fleet.report.count', { n: all.length, open: all.filter(({ untilMs }) => untilMs === null).length })
-  return all.length < INCIDENTS_LISTED_MAX ? count : `${count} ${t('fleet.report.cut')}`
+  const count = tr`Incidents: ${all.length}. Still open: ${all.filter(({ untilMs }) => untilMs === null).length}.`
+  return all.length < INCIDENTS_LISTED_MAX
+    ? count
+    : `${count} ${tr`Only the newest incidents are included. Choose a shorter period.`}`
 })
 
 const report = (): string =>
   [
-    `# ${t('fleet.report.title')}: ${escapeMarkdown(scope)}`,
-    t('fleet.report.period', {
-      from: incidentText.dated(period.value.fromMs),
-      until: incidentText.dated(period.value.toMs),
-    }),
+    `# ${tr`Incident report`}: ${escapeMarkdown(scope)}`,
+    tr`${incidentText.dated(period.value.fromMs)} to ${incidentText.dated(period.value.toMs)}`,
     summary.value,
     ...(listed.value ?? []).toReversed().map((each) => incidentText.report(each).replace(/^#/gm, '##')),
   ].join('\n\n')
@@ -59,19 +57,19 @@ async function save(): Promise<Result<unknown> | null> {
 
 <template>
   <FormDialog
-    :title="`${t('fleet.report.title')}: ${scope}`"
-    :description="t('fleet.report.text')"
-    :action="t('fleet.report.save')"
+    :title="`${tr`Incident report`}: ${scope}`"
+    :description="tr`The report lists every incident that was open during the period, with its notes, in Markdown.`"
+    :action="tr`Save…`"
     :disabled="!isReady"
     :send="save"
     @close="emit('close')"
   >
-    <Field :label="t('silences.from')"><DateTimeInput v-model="from" /></Field>
-    <Field :label="t('silences.until')" :error="isValid ? null : t('fleet.report.badPeriod')"
+    <Field :label="tr`From`"><DateTimeInput v-model="from" /></Field>
+    <Field :label="tr`Until`" :error="isValid ? null : tr`Enter a complete start time, and an end time after it.`"
       ><DateTimeInput v-model="until"
     /></Field>
     <FailureNotice v-if="failure" :words="describe(failure)" />
-    <p v-else-if="isValid" role="status">{{ busy ? t('page.loading') : summary }}</p>
-    <template #buttons><CopyButton v-if="isReady" :text="report" :label="t('incidents.copy')" /></template>
+    <p v-else-if="isValid" role="status">{{ busy ? tr`Loading…` : summary }}</p>
+    <template #buttons><CopyButton v-if="isReady" :text="report" :label="tr`Copy the report`" /></template>
   </FormDialog>
 </template>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Edits the alert rules of a cluster, or the defaults of all clusters of this console or of a site. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Undo2 } from 'lucide-vue-next'
 import { raisesAlert } from '#contract/engines'
 import { RULE_SET_NAMES, type AlertRule } from '#contract/health'
@@ -24,7 +23,9 @@ import {
   Switch,
   TextInput,
 } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
 import ClusterFilter from './ClusterFilter.vue'
+import { RULE_COLUMN_LABELS, RULE_HINTS, RULE_SET_LABELS, RULE_SEVERITY_LABELS } from './labels'
 import LimitInput from './LimitInput.vue'
 import { hasWords } from './search'
 import { useRules } from './useRules'
@@ -32,7 +33,6 @@ import { useRuleLabels } from './useRuleLabels'
 
 const clusters = useClusters()
 const access = useAccess()
-const { t } = useI18n()
 const ruleLabels = useRuleLabels()
 const [time, describeFailure] = [useTime(), useFailureFormatter()]
 const DURATION_SECONDS_MAX = 24 * 3600
@@ -45,7 +45,7 @@ const isForAll = computed(() => clusterId.value === (allClustersBeside(clusterId
 const { rules, set, failure, change, reset, useSet } = useRules(() => clusterId.value || null)
 const [search, rowsMax] = [ref(''), ref<number>(PAGE_ROWS)]
 const engines = useEngines()
-const severityOf = (code: string): string =>
+const severityOf = (code: string): keyof typeof RULE_SEVERITY_LABELS =>
   (
     sharedRule(code) ??
     engines.value.flatMap((each) => each.rules.filter(raisesAlert)).find((each) => each.code === code)
@@ -57,11 +57,16 @@ function titleOf(code: string): string {
 }
 const shown = computed(() =>
   rules.value?.filter(({ code }) =>
-    hasWords(search.value, [code, titleOf(code), ruleLabels.hint(code), t(`rules.severities.${severityOf(code)}`)]),
+    hasWords(search.value, [
+      code,
+      titleOf(code),
+      ruleLabels.hint(code),
+      labelIn(RULE_SEVERITY_LABELS, severityOf(code)),
+    ]),
   ),
 )
 const sets = computed(() =>
-  (['none', ...RULE_SET_NAMES] as const).map((value) => ({ value, text: t(`rules.sets.${value}`) })),
+  (['none', ...RULE_SET_NAMES] as const).map((value) => ({ value, text: labelIn(RULE_SET_LABELS, value) })),
 )
 const isAllowed = computed(() => {
   if (!isForAll.value) return access.can('admin', clusterId.value)
@@ -77,56 +82,62 @@ const isLocked = (rule: AlertRule): boolean => disabled.value || rule.isDeclared
 
 /** The condition takes the width that the controls leave. */
 const columns = computed(() => [
-  { id: 'condition', text: t('rules.columns.condition'), isHeader: true, width: '100%' },
-  ...['enabled', ...DURATIONS, 'notify'].map((id) => ({ id, text: t(`rules.columns.${id}`) })),
+  { id: 'condition', text: tr`Condition`, isHeader: true, width: '100%' },
+  ...(['enabled', ...DURATIONS, 'notify'] as const).map((id) => ({ id, text: labelIn(RULE_COLUMN_LABELS, id) })),
 ])
-const labelOf = ({ code }: AlertRule, column: string): string =>
-  `${ruleLabels.title(code)}: ${t(`rules.columns.${column}`)}`
+const labelOf = ({ code }: AlertRule, column: keyof typeof RULE_COLUMN_LABELS): string =>
+  `${ruleLabels.title(code)}: ${labelIn(RULE_COLUMN_LABELS, column)}`
 </script>
 
 <template>
   <div class="q-page">
-    <Panel :heading="t('rules.title')">
+    <Panel :heading="tr`Rules`">
       <template #tools
         ><div class="q-toolbar">
           <ClusterFilter v-model="clusterId" with-sites />
-          <TextInput v-model="search" type="search" :label="t('rules.search')" :placeholder="t('rules.search')" /></div
+          <TextInput v-model="search" type="search" :label="tr`Search rules`" :placeholder="tr`Search rules`" /></div
       ></template>
       <div class="sets">
         <Select
           v-if="!isForAll"
           :model-value="set ?? 'none'"
-          :label="t('rules.set')"
+          :label="tr`Preset`"
           :options="sets"
           :disabled="disabled || isDeclared"
           @update:model-value="useSet(clusterId, $event === 'none' ? null : $event)"
         />
         <DeclaredBadge v-if="isDeclared" />
-        <small v-if="!isAllowed">{{ t('access.onlyAdmins') }}</small>
+        <small v-if="!isAllowed">{{ tr`Only an admin can change this.` }}</small>
         <small v-else-if="isDeclared">{{ declaredNote }}</small>
-        <small v-else>{{ t(`rules.hints.${disabled ? 'past' : isForAll ? 'all' : (set ?? 'none')}`) }}</small>
+        <small v-else>{{
+          disabled
+            ? tr`These are the current rules. Return to the live view to change them.`
+            : isForAll
+              ? tr`These are the default rules. A cluster’s preset and overrides take precedence.`
+              : labelIn(RULE_HINTS, set ?? 'none')
+        }}</small>
       </div>
-      <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('rules.unavailable')" />
+      <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="tr`Could not load the rules`" />
       <LoadingState v-else-if="rules === null" />
-      <EmptyState v-else-if="shown?.length === 0" :title="t('fleet.noMatch')" />
+      <EmptyState v-else-if="shown?.length === 0" :title="tr`Nothing matches the filters`" />
       <div v-else class="scroll">
         <DataTable
-          :label="t('rules.title')"
+          :label="tr`Rules`"
           :rows="shown?.slice(0, rowsMax) ?? []"
           :columns="columns"
           :row-key="({ code }) => code"
         >
           <template #cell-condition="{ row: rule }"
             ><div class="condition" :class="{ off: !rule.enabled }">
-              {{ titleOf(rule.code) }} <Badge>{{ t(`rules.severities.${severityOf(rule.code)}`) }}</Badge
+              {{ titleOf(rule.code) }} <Badge>{{ labelIn(RULE_SEVERITY_LABELS, severityOf(rule.code)) }}</Badge
               ><small
                 >{{ ruleLabels.hint(rule.code) }}
                 <template v-if="rule.source && rule.source !== 'Quorate'">{{
-                  t('rules.source', { source: rule.source })
+                  tr`Source: ${rule.source}.`
                 }}</template></small
               >
               <div v-if="rule.limit" class="q-row limit">
-                <small aria-hidden="true">{{ t('rules.columns.limit') }}</small>
+                <small aria-hidden="true">{{ tr`Threshold` }}</small>
                 <LimitInput
                   :limit="rule.limit"
                   :label="labelOf(rule, 'limit')"
@@ -150,7 +161,7 @@ const labelOf = ({ code }: AlertRule, column: string): string =>
                 :label="labelOf(rule, field)"
                 :min="0"
                 :max="DURATION_SECONDS_MAX"
-                :unit="t('ui.units.s')"
+                :unit="tr`s`"
                 time-unit="s"
                 :disabled="isLocked(rule)"
                 @update:model-value="change(rule.code, { [field]: Math.round($event * 1000) })"
@@ -176,7 +187,7 @@ const labelOf = ({ code }: AlertRule, column: string): string =>
               /></IconButton></div></template
         ></DataTable>
         <Button v-if="shown && shown.length > rowsMax" size="s" @press="rowsMax += PAGE_ROWS">{{
-          t('incidents.more')
+          tr`Show more`
         }}</Button>
       </div>
     </Panel>

@@ -4,7 +4,6 @@
  * `replaces` edits an existing silence.
  */
 import { computed, ref, shallowRef, useTemplateRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { BellOff } from 'lucide-vue-next'
 import { allClustersBeside, siteOf } from '#contract/sites'
 import { parseTime, type Result } from '#core/base'
@@ -28,6 +27,8 @@ import {
 import { toDateTimeInput } from '../../composables/format/date-input'
 import FormDialog from '../../components/editing/FormDialog.vue'
 import { Field, Segmented, DateTimeInput, TextInput } from '../../ui'
+import { labelIn, locale, tr } from '../../ui/i18n'
+import { SILENCE_FLAW_LABELS, SILENCE_REACH_LABELS } from './labels'
 import { silenceRangeError, fullHourAfter, HOUR_MS, morningAfter, shortTime, unsilencedAlerts } from './silence-draft'
 import SilenceScope from './SilenceScope.vue'
 
@@ -39,7 +40,6 @@ const props = defineProps<{
   replaces?: Silence
 }>()
 const emit = defineEmits<{ close: [] }>()
-const { t, locale } = useI18n()
 const [time, alerts, silences, format, formatMessage] = [
   useTime(),
   useAlerts(),
@@ -75,12 +75,14 @@ const at = (atMs: number): string => shortTime(atMs, time.nowMs, locale.value)
 const ends = computed(() => [
   ...[HOUR_MS, 4 * HOUR_MS].map((value) => ({ value, text: format.value.span(value) })),
   { value: 'morning' as const, text: '08:00' },
-  { value: 'chosen' as const, text: t('silences.choose') },
+  { value: 'chosen' as const, text: tr`Custom…` },
 ])
-const heading = computed(() => t(props.planned ? 'silences.maintenance' : 'silences.silence'))
+const heading = computed(() => (props.planned ? tr`Maintenance` : tr`Silence`))
 const action = computed(() =>
   rangeError.value === null
-    ? t(props.planned ? 'silences.plan' : 'silences.set', { from: at(fromMs.value), until: at(untilMs.value) })
+    ? props.planned
+      ? tr`Schedule ${at(fromMs.value)} to ${at(untilMs.value)}`
+      : tr`Silence until ${at(untilMs.value)}`
     : heading.value,
 )
 
@@ -154,32 +156,32 @@ function send(): Promise<Result<unknown>> | null {
     @close="emit('close')"
   >
     <fieldset>
-      <legend>{{ t('silences.what') }}</legend>
+      <legend>{{ tr`Scope` }}</legend>
       <SilenceScope v-model="scope" :cluster-id="clusterId" />
     </fieldset>
-    <Field v-if="planned" :label="t('silences.from')"><DateTimeInput v-model="from" /></Field>
+    <Field v-if="planned" :label="tr`From`"><DateTimeInput v-model="from" /></Field>
     <fieldset>
-      <legend>{{ t('silences.until') }}</legend>
+      <legend>{{ tr`Until` }}</legend>
       <div class="q-row">
-        <Segmented v-model="end" :label="t('silences.until')" :options="ends" />
+        <Segmented v-model="end" :label="tr`Until`" :options="ends" />
         <small v-if="rangeError === null && typeof end !== 'number'">{{
-          t('silences.lasts', { span: format.span(untilMs - fromMs) })
+          tr`for ${format.span(untilMs - fromMs)}`
         }}</small>
-        <DateTimeInput v-if="end === 'chosen'" v-model="until" :label="t('silences.endsAt')" />
-        <p v-if="rangeError" class="flaw" role="alert">{{ t(`silences.flaws.${rangeError}`) }}</p>
+        <DateTimeInput v-if="end === 'chosen'" v-model="until" :label="tr`Ends at`" />
+        <p v-if="rangeError" class="flaw" role="alert">{{ labelIn(SILENCE_FLAW_LABELS, rangeError) }}</p>
       </div>
     </fieldset>
     <Field
-      :label="t('silences.reason')"
+      :label="tr`Reason`"
       required
-      :error="wasSubmitted && reason.trim() === '' ? t('silences.flaws.reason') : null"
+      :error="wasSubmitted && reason.trim() === '' ? tr`A reason is required.` : null"
     >
       <TextInput
         ref="reasonInput"
         data-first
         v-model="reason"
         :maxlength="SILENCE_LIMITS.reasonCharactersMax"
-        :placeholder="t('silences.reasonPlaceholder')"
+        :placeholder="tr`Why the alerts are silenced`"
       />
     </Field>
     <div class="effect" role="status">
@@ -187,15 +189,17 @@ function send(): Promise<Result<unknown>> | null {
       <div>
         <p>
           <strong v-if="firing.length > 0">{{
-            t('silences.quiets', { count: firing.length - unsilenced.length, n: firing.length }, firing.length)
+            firing.length === 1
+              ? tr`Silences ${String(firing.length - unsilenced.length)} of 1 current alert.`
+              : tr`Silences ${String(firing.length - unsilenced.length)} of ${firing.length} current alerts.`
           }}</strong>
-          {{ t(`silences.reach.${reach}`) }}
+          {{ labelIn(SILENCE_REACH_LABELS, reach) }}
         </p>
         <p v-for="alert of unsilenced.slice(0, UNSILENCED_SHOWN_MAX)" :key="alert.id">
-          {{ t('silences.rings', { what: formatMessage(alert.sentence) }) }}
+          {{ tr`Still notifies: ${formatMessage(alert.sentence)}` }}
         </p>
         <p v-if="unsilenced.length > UNSILENCED_SHOWN_MAX">
-          {{ t('silences.more', { n: unsilenced.length - UNSILENCED_SHOWN_MAX }) }}
+          {{ tr`And ${unsilenced.length - UNSILENCED_SHOWN_MAX} more.` }}
         </p>
       </div>
     </div>

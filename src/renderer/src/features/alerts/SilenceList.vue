@@ -4,7 +4,6 @@
  * ones, and the alerts that each silence currently mutes.
  */
 import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { BellOff } from 'lucide-vue-next'
 import { personOf } from '#contract/approvals'
 import { isMaintenance, silenceEndMs, type Silence } from '#contract/silences'
@@ -22,13 +21,13 @@ import {
 import { Button, EmptyState, LoadingState, Panel } from '../../ui'
 import DisabledBadge from '../../components/editing/DisabledBadge.vue'
 import ResourceActions from '../../components/editing/ResourceActions.vue'
+import { locale, tr } from '../../ui/i18n'
 import { shortTime } from './silence-draft'
 import SilenceForm from './SilenceForm.vue'
 import { useRuleLabels } from './useRuleLabels'
 
 const props = defineProps<{ clusterId?: string | undefined; withPast?: boolean }>()
 const access = useAccess()
-const { t, locale } = useI18n()
 const ruleLabels = useRuleLabels()
 const [time, silences, toasts, alerts, formatMessage] = [
   useTime(),
@@ -55,10 +54,14 @@ function rowOf(silence: Silence, isOver: boolean) {
   }
   const isDisabled = silence.enabled === false
   const facts = [
-    t(`silences.times.${isOver ? 'over' : isMaintenance(silence) ? 'maintenance' : 'inForce'}`, times),
-    clusterId === null ? t('silences.allClusters') : !props.clusterId && clusters.nameOf(clusterId),
-    members.map((member) => nameOf(silence, member)).join(', ') || t('silences.allMembers'),
-    rule === null ? t('silences.allRules') : ruleLabels.title(rule),
+    isOver
+      ? tr`ended ${times.until}`
+      : isMaintenance(silence)
+        ? tr`maintenance ${times.from} to ${times.until}`
+        : tr`until ${times.until}`,
+    clusterId === null ? tr`all clusters` : !props.clusterId && clusters.nameOf(clusterId),
+    members.map((member) => nameOf(silence, member)).join(', ') || tr`all members`,
+    rule === null ? tr`all rules` : ruleLabels.title(rule),
     ...new Set([silence.createdBy, silence.changedBy].map((by) => by && personOf(by))),
   ]
   const open = props.withPast && time.isLive && !isOver && !isPlanned && !isDisabled ? (alerts.active ?? []) : []
@@ -97,22 +100,24 @@ async function backToList(): Promise<void> {
 async function end(silenceId: string): Promise<void> {
   const ended = await silences.end(silenceId)
   if (ended.ok) await backToList()
-  else toasts.fail(t('silences.notEnded'), ended.error)
+  else toasts.fail(tr`Could not end the silence`, ended.error)
 }
 </script>
 
 <template>
-  <Panel v-if="isShown" :heading="t('silences.all')">
+  <Panel v-if="isShown" :heading="tr`Silences and maintenance`">
     <template #tools><slot /></template>
     <div ref="list" tabindex="-1">
       <LoadingState v-if="silences.all === null" />
       <EmptyState
         v-else-if="rows.length === 0 && withPast"
         :icon="BellOff"
-        :title="t('silences.none')"
-        :text="t('silences.noneHint')"
+        :title="tr`No silences, and no maintenance is scheduled.`"
+        :text="
+          tr`A silence suppresses notifications for a cluster, member or rule until a time that you set. The alerts are still recorded.`
+        "
       />
-      <p v-else-if="rows.length === 0" class="faint">{{ t('silences.none') }}</p>
+      <p v-else-if="rows.length === 0" class="faint">{{ tr`No silences, and no maintenance is scheduled.` }}</p>
       <ul v-else>
         <li v-for="{ silence, isPlanned, isOver, isAllowed, quiet, facts } of rows" :key="silence.id">
           <SilenceForm
@@ -128,16 +133,16 @@ async function end(silenceId: string): Promise<void> {
             /></strong>
             <small>{{ facts }}</small>
             <p v-for="alert of quiet" :key="alert.id">
-              {{ t('silences.quiet', { what: formatMessage(alert.sentence) }) }}
+              {{ tr`Silences: ${formatMessage(alert.sentence)}` }}
             </p>
           </div>
           <template v-if="time.isLive && !isOver && isAllowed">
             <Button
               size="s"
               variant="quiet"
-              :aria-label="`${t('silences.edit')}: ${silence.reason}`"
+              :aria-label="`${tr`Edit`}: ${silence.reason}`"
               @press="edited = silence.id"
-              >{{ t('silences.edit') }}</Button
+              >{{ tr`Edit` }}</Button
             >
             <ResourceActions
               v-if="!siteOf(silence.id)"
@@ -146,13 +151,9 @@ async function end(silenceId: string): Promise<void> {
               has-editor
               :entry="{ ...silence, name: silence.reason }"
             />
-            <Button
-              size="s"
-              variant="quiet"
-              :aria-label="`${t('silences.end')}: ${silence.reason}`"
-              @press="end(silence.id)"
-              >{{ t('silences.end') }}</Button
-            >
+            <Button size="s" variant="quiet" :aria-label="`${tr`End`}: ${silence.reason}`" @press="end(silence.id)">{{
+              tr`End`
+            }}</Button>
           </template>
         </li>
       </ul>

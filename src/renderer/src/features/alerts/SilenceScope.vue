@@ -1,18 +1,17 @@
 <script setup lang="ts">
 /** Edits the matchers of a silence: cluster, members and rule. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { SilenceScope } from '#contract/silences'
 import { siteOf } from '#contract/sites'
 import { useAccess, useClusters, useDerivation } from '../../composables'
 import { Select } from '../../ui'
+import { tr } from '../../ui/i18n'
 import { useRules } from './useRules'
 import { useRuleLabels } from './useRuleLabels'
 
 const scope = defineModel<SilenceScope>({ required: true })
 const props = defineProps<{ clusterId: string }>()
 const access = useAccess()
-const { t } = useI18n()
 const ruleLabels = useRuleLabels()
 const clusters = useClusters()
 const derivation = useDerivation(() => scope.value.clusterId ?? props.clusterId)
@@ -22,10 +21,10 @@ const clusterOptions = computed(() => [
   ...(clusters.list ?? [])
     .filter(({ id }) => siteOf(id) === siteOf(props.clusterId) && access.can('operate', id))
     .map(({ id }) => ({ value: id, text: clusters.nameOf(id) })),
-  ...(access.canAllBeside('operate', props.clusterId) ? [{ value: '', text: t('silences.allClusters') }] : []),
+  ...(access.canAllBeside('operate', props.clusterId) ? [{ value: '', text: tr`all clusters` }] : []),
 ])
 const ruleOptions = computed(() => [
-  { value: '', text: t('silences.allRules') },
+  { value: '', text: tr`all rules` },
   ...(rules.value ?? []).map(({ code }) => ({ value: code, text: ruleLabels.title(code) })),
 ])
 /** The selectable members, including those that the silence names but the cluster currently lacks. */
@@ -47,19 +46,19 @@ const change = (part: Partial<SilenceScope>): void => {
   <div class="scope">
     <Select
       :model-value="scope.clusterId ?? ''"
-      :label="t('silences.cluster')"
+      :label="tr`Cluster`"
       :options="clusterOptions"
       @update:model-value="change({ clusterId: $event || null, ...($event && { members: [] }) })"
     />
     <Select
       :model-value="scope.rule ?? ''"
-      :label="t('silences.rule')"
+      :label="tr`Rule`"
       :options="ruleOptions"
       @update:model-value="change({ rule: $event || null })"
     />
-    <div class="members" role="group" :aria-label="t('silences.members')">
+    <div class="members" role="group" :aria-label="tr`Members`">
       <button type="button" :aria-pressed="scope.members.length === 0" @click="change({ members: [] })">
-        {{ t('silences.allMembers') }}
+        {{ tr`all members` }}
       </button>
       <button
         v-for="member of members"

@@ -1,4 +1,5 @@
 import type { RouteLocationGeneric, RouteLocationRaw } from 'vue-router'
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 /** Published links name an incident by `?incident=ID`. */
@@ -30,7 +31,7 @@ export default {
       path: '/log-files',
       name: 'log-files',
       component: () => import('./log-files/Page.vue'),
-      meta: { title: 'logFiles.title', ownTime: true },
+      meta: { title: t`Diagnose log files`, ownTime: true },
     },
     ...[
       '/incidents/alerts',
@@ -48,10 +49,18 @@ export default {
     { path: '/clusters/:clusterId/silences', name: 'silences', redirect: toFiltered('/incidents/silences') },
   ],
   sectionPages: [
-    { section: 'incidents', name: 'all-incidents', path: '', order: 10, component: () => import('./Page.vue') },
+    {
+      section: 'incidents',
+      name: 'all-incidents',
+      label: t`Incidents`,
+      path: '',
+      order: 10,
+      component: () => import('./Page.vue'),
+    },
     {
       section: 'incidents',
       name: 'all-rules',
+      label: t`Rules`,
       path: 'rules',
       order: 40,
       component: () => import('./RuleTable.vue'),
@@ -60,6 +69,7 @@ export default {
     {
       section: 'incidents',
       name: 'all-silences',
+      label: t`Silences`,
       path: 'silences',
       order: 50,
       component: () => import('./SilencesPage.vue'),
@@ -69,6 +79,7 @@ export default {
   clusterPages: [
     {
       name: 'incidents',
+      label: t`Incidents`,
       isRecorded: true,
       order: 50,
       component: () => import('./Page.vue'),
@@ -77,6 +88,7 @@ export default {
     },
     {
       name: 'incident',
+      label: t`Incidents`,
       isRecorded: true,
       path: 'incidents/:incidentId',
       detailOf: 'incidents',

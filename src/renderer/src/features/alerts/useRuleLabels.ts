@@ -1,9 +1,10 @@
 import { isEngineRule, sharedRule } from '#core/observe'
-import { useMessageFormatter, useTranslation } from '../../composables'
+import { useMessageFormatter } from '../../composables'
+import { translate } from '../../ui/i18n'
 
 /** Returns the localized title and description of a rule, whether it is shared or defined by an engine. */
 export function useRuleLabels(): Record<'title' | 'hint', (code: string) => string> {
-  const [translate, formatMessage] = [useTranslation(), useMessageFormatter()]
+  const formatMessage = useMessageFormatter()
   const label =
     (field: 'title' | 'description', enginePrefix: string) =>
     (code: string): string => {

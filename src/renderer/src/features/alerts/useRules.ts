@@ -1,16 +1,15 @@
 import { shallowRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { AlertRule, RuleChange, RuleSetName } from '#contract/health'
 import { allClustersBeside } from '#contract/sites'
 import { ok, type Failure, type Result } from '#core/base'
 import { useConsole, useSites, useToasts } from '../../composables'
+import { tr } from '../../ui/i18n'
 
 /**
  * Loads and edits the alert rules of a cluster, or the defaults of all clusters if the id is null. Each change is saved
  * immediately.
  */
 export function useRules(clusterId: () => string | null) {
-  const { t } = useI18n()
   const [client, sites, toasts] = [useConsole(), useSites(), useToasts()]
   const rules = shallowRef<readonly AlertRule[] | null>(null)
   const set = shallowRef<RuleSetName | null>(null)
@@ -40,7 +39,7 @@ export function useRules(clusterId: () => string | null) {
 
   async function save(call: Promise<Result<null>>): Promise<void> {
     const result = await call
-    if (!result.ok) toasts.fail(t('rules.notChanged'), result.error)
+    if (!result.ok) toasts.fail(tr`Could not change the rule`, result.error)
     await read()
   }
   return {

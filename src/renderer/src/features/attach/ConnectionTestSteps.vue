@@ -1,18 +1,17 @@
 <script setup lang="ts">
 /** Shows the result of a connection test for each endpoint and step. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Check, X } from 'lucide-vue-next'
 import type { EngineDescription, ConnectionTestReport, ConnectionTestStep } from '#contract/engines'
 import { fail, textOf } from '#core/base'
-import { useTranslation, useMessageFormatter } from '../../composables'
+import { useMessageFormatter } from '../../composables'
 import FailureAdvice from '../../components/engines/FailureAdvice.vue'
 import { Button, Notice } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
+import { ATTACH_STEP_LABELS } from './labels'
 
 const props = defineProps<{ report: ConnectionTestReport; engines: readonly EngineDescription[] }>()
 const emit = defineEmits<{ instead: [found: NonNullable<ConnectionTestStep['instead']>] }>()
-const { t } = useI18n()
-const translate = useTranslation()
 const formatMessage = useMessageFormatter()
 const endpoints = computed(() => {
   const byEndpoint = new Map<string, ConnectionTestStep[]>()
@@ -21,8 +20,8 @@ const endpoints = computed(() => {
 })
 const summary = computed(() =>
   props.report.reachable
-    ? t('attach.report.ok', { engine: props.report.engine ?? '', n: props.report.membersFound.length })
-    : t('attach.report.failed'),
+    ? tr`${props.report.engine ?? ''} responded. Members found: ${props.report.membersFound.length}.`
+    : tr`No member could be queried.`,
 )
 </script>
 
@@ -38,9 +37,9 @@ const summary = computed(() =>
             class="mark"
             :size="14"
             role="img"
-            :aria-label="step.ok ? t('attach.report.passed') : t('attach.report.failedStep')"
+            :aria-label="step.ok ? tr`passed` : tr`failed`"
           />
-          <span class="what">{{ t(`attach.steps.${step.step}`) }}</span>
+          <span class="what">{{ labelIn(ATTACH_STEP_LABELS, step.step) }}</span>
           <FailureAdvice
             v-if="step.code"
             :failure="fail(step.code, textOf(step, 'text'), textOf(step, 'hint')).error"
@@ -48,7 +47,7 @@ const summary = computed(() =>
           <span v-else-if="step.sentence" class="text">{{ formatMessage(step.sentence) }}</span>
           <span v-else class="text">{{ translate(textOf(step, 'text')) }} {{ translate(textOf(step, 'hint')) }}</span>
           <Button v-if="step.instead" class="instead" size="s" @press="emit('instead', step.instead)">{{
-            t('attach.report.instead', { name: engines.find(({ id }) => id === step.instead?.engine)?.name })
+            tr`Retry as ${engines.find(({ id }) => id === step.instead?.engine)?.name ?? ''}`
           }}</Button>
         </li>
       </ol>

@@ -1,16 +1,16 @@
 <script setup lang="ts">
 /** Lists the members that would be observed, each with the status that it reports. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ConnectionTestReport } from '#contract/engines'
+import { ROLE_LABELS } from '#contract/field-labels'
 import { textOf } from '#core/base'
 import { knownOr } from '#core/observation'
-import { useTranslation, useFormat } from '../../composables'
+import { useFormat } from '../../composables'
+import { REACHABILITY_LABELS } from '../../composables/labels/members'
 import { DataTable, Notice, type Column } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
 
 const props = defineProps<{ report: ConnectionTestReport }>()
-const { t } = useI18n()
-const translate = useTranslation()
 const format = useFormat()
 const rows = computed(() =>
   props.report.membersFound.map((member) => {
@@ -19,7 +19,7 @@ const rows = computed(() =>
     return {
       ...member,
       said,
-      role: role ? t(`drawing.roles.${role}`) : '–',
+      role: role ? labelIn(ROLE_LABELS, role) : '–',
       version: (said && knownOr(said.version, null)) ?? '–',
       time: typeof rttMs === 'number' ? format.value.milliseconds(rttMs) : '–',
     }
@@ -31,32 +31,29 @@ const unreached = computed(() =>
   ),
 )
 const columns = computed((): Column<(typeof rows.value)[number]>[] => [
-  { id: 'member', text: t('attach.members.member'), isHeader: true, value: (row) => row.name },
-  {
-    id: 'address',
-    text: t('attach.members.address'),
-    mono: true,
-    value: (row) => (row.name === row.endpoint ? '' : row.endpoint),
-  },
-  { id: 'role', text: t('attach.members.role') },
-  { id: 'version', text: t('attach.members.version'), value: (row) => row.version },
-  { id: 'time', text: t('attach.members.time'), align: 'end', value: (row) => row.time },
+  { id: 'member', text: tr.context('attach')`Member`, isHeader: true, value: (row) => row.name },
+  { id: 'address', text: tr`Address`, mono: true, value: (row) => (row.name === row.endpoint ? '' : row.endpoint) },
+  { id: 'role', text: tr`Role` },
+  { id: 'version', text: tr`Version`, value: (row) => row.version },
+  { id: 'time', text: tr`Latency`, align: 'end', value: (row) => row.time },
 ])
 </script>
 
 <template>
-  <DataTable :label="t('topology.members')" :rows="rows" :columns="columns" :row-key="(row) => row.id">
+  <DataTable :label="tr`Members`" :rows="rows" :columns="columns" :row-key="(row) => row.id">
     <template #cell-role="{ row }">
       <template v-if="row.said?.reachability === 'ok'">{{ row.role }}</template>
-      <template v-else-if="row.said?.isOutOfReach">{{ t('topology.card.outOfReach') }}</template>
+      <template v-else-if="row.said?.isOutOfReach">{{ tr`Not reachable from here` }}</template>
       <template v-else>
-        <p class="q-lost">{{ t(`topology.reachability.${row.said?.reachability ?? 'timeout'}`) }}</p>
+        <p class="q-lost">{{ labelIn(REACHABILITY_LABELS, row.said?.reachability ?? 'timeout') }}</p>
         <small>{{ translate(row.said && textOf(row.said, 'reason')) }}</small>
       </template>
     </template>
   </DataTable>
   <Notice v-if="unreached.length > 0">
-    {{ t('attach.members.outOfReach') }}
+    {{
+      tr`Some members announce addresses that are not reachable from here. List every member’s published port, fill in the address map, or attach the Compose project. You can also attach now, but you will see only what the other members report about them.`
+    }}
     <template #detail>{{ unreached.join(', ') }}</template>
   </Notice>
 </template>

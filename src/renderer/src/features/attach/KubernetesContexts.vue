@@ -1,16 +1,16 @@
 <script setup lang="ts">
 /** The contexts of the kubeconfig. Choosing one lists the clusters in its pods; until then no server is contacted. */
 import { ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { DiscoveredWorkload } from '#contract/attaching'
 import { KUBERNETES_SCHEME } from '#core/base'
 import EngineDiscovery from '../../components/engines/EngineDiscovery.vue'
 import { useConsole, useRequest } from '../../composables'
 import { Button, Panel } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ kubeconfig: string }>()
 const emit = defineEmits<{ attach: [address: string, workload: DiscoveredWorkload | undefined] }>()
-const [{ t }, client] = [useI18n(), useConsole()]
+const client = useConsole()
 const chosen = ref<string | null>(null)
 const { value: contexts, run } = useRequest((signal: AbortSignal, kubeconfig: string) =>
   client.call('engines.contexts', kubeconfig === '' ? {} : { kubeconfig }, { signal }),
@@ -26,7 +26,7 @@ watch(
 </script>
 
 <template>
-  <Panel v-if="contexts?.length" :heading="t('attach.contexts')">
+  <Panel v-if="contexts?.length" :heading="tr`Or pick a cluster in Kubernetes`">
     <div class="q-stack">
       <p class="contexts">
         <Button

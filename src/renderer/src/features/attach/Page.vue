@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Sets up or only attaches an externally managed cluster, or edits the connection of a site's cluster. */
 import { computed, onMounted, reactive, ref, shallowRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { PASTED_CHARACTERS_MAX, VIA_SSH_TIMEOUT_MS, type DiscoveredWorkload } from '#contract/attaching'
 import {
@@ -31,10 +30,12 @@ import EngineDiscovery from '../../components/engines/EngineDiscovery.vue'
 import { desktopApi } from '../../bridge'
 import PathInput from '../../components/editing/PathInput.vue'
 import { Button, ConfirmDialog, Field, LoadingState, Panel, TextInput } from '../../ui'
+import { findLabel, tr } from '../../ui/i18n'
 import DiscoveredMembers from './DiscoveredMembers.vue'
 import { errorsOf, formOf, defaultClusterName, routeOf } from './model'
 import ConnectionTestSteps from './ConnectionTestSteps.vue'
 import KubernetesContexts from './KubernetesContexts.vue'
+import { ATTACH_FILE_LABELS } from './labels'
 import SetupFlow from './SetupFlow.vue'
 import TargetFields from './TargetFields.vue'
 import { useAttachForm } from './useAttachForm'
@@ -42,7 +43,6 @@ import { useFirstIncident } from './useFirstIncident'
 
 const props = defineProps<{ clusterId?: string }>()
 const LONG_TIMEOUT = { timeoutMs: VIA_SSH_TIMEOUT_MS }
-const { t } = useI18n()
 const describeFailure = useFailureFormatter()
 const [route, router] = [useRoute(), useRouter()]
 const client = useConsole()
@@ -82,22 +82,21 @@ const pasteError = computed(() =>
   pasted.failure.value && showsDetails.value ? failureTextWithDetail(describeFailure(pasted.failure.value)) : null,
 )
 const pasteHint = computed(() => {
-  if (!showsDetails.value) return t('attach.paste.hint')
-  if (draft.value?.ignored) return t('attach.paste.ignored', { names: draft.value.ignored.join(', ') })
-  return t(
-    pasted.text.value.trim() !== '' && draft.value && Object.keys(draft.value).length === 0
-      ? 'attach.paste.nothing'
-      : 'attach.paste.hint',
-  )
+  if (!showsDetails.value)
+    return tr`An SSH host, an address, compose://PROJECT, a Kubernetes context, or a client’s command or configuration. Pasted text is never executed.`
+  if (draft.value?.ignored) return tr`Ignored: ${draft.value.ignored.join(', ')}. Check the fields below.`
+  return pasted.text.value.trim() !== '' && draft.value && Object.keys(draft.value).length === 0
+    ? tr`No address was found in this text. Fill in the fields below.`
+    : tr`An SSH host, an address, compose://PROJECT, a Kubernetes context, or a client’s command or configuration. Pasted text is never executed.`
 })
 const engineNote = computed(() => {
-  if (isAsking.value) return t('attach.port.asking')
+  if (isAsking.value) return tr`Detecting the engine.`
   return answer.value
-    ? t(
-        answer.value.engine === null
-          ? `attach.port.${answer.value.isSecure ? 'secure' : 'unknown'}`
-          : 'attach.port.said',
-      )
+    ? answer.value.engine === null
+      ? answer.value.isSecure
+        ? tr`The port uses TLS and the engine could not be detected. Provide a client certificate, or choose the engine.`
+        : tr`No known engine responded on this port. Check the port, or choose the engine.`
+      : tr`Detected from the port.`
     : undefined
 })
 /** Discards the report when the target changes. */
@@ -124,7 +123,7 @@ async function useFiles(clusterId: string): Promise<void> {
   if (entries.length === 0) return
   const change = { kind: 'cluster', name: clusterId, spec: Object.fromEntries(entries) }
   const saved = await client.call('resources.change', change, { timeoutMs: CHANGE_TIMEOUT_MS })
-  if (!saved.ok) toasts.fail(t('attach.fileFailed'), saved.error)
+  if (!saved.ok) toasts.fail(tr`The cluster is attached, but the file is not being used`, saved.error)
 }
 
 const [hasSecrets, isErasing] = [ref(false), ref(false)]
@@ -199,7 +198,7 @@ async function submit(allowDown = false): Promise<void> {
       )?.value
   if (!done) return
   void useFiles(done.id)
-  toasts.show(t(cluster ? 'attach.saved' : 'attach.attached', { name: done.name }))
+  toasts.show(cluster ? tr`Credentials for ${done.name} saved` : tr`${done.name} is attached`)
   if (route.name === 'attach') await firstIncident.open(done)
   else if (route.name === 'credentials') await router.push({ name: 'topology', params: { clusterId: done.id } })
 }
@@ -271,15 +270,21 @@ function onEnter(event: KeyboardEvent): void {
   />
   <form v-else class="attach" novalidate @submit.prevent="submitOrAsk">
     <header class="head">
-      <h1>{{ editing ? t('attach.editTitle', { name: editing.name }) : t('attach.title') }}</h1>
-      <p class="faint">{{ t(editing ? 'attach.again' : 'attach.intro') }}</p>
+      <h1>{{ editing ? tr`Connection to ${editing.name}` : tr`Attach a cluster` }}</h1>
+      <p class="faint">
+        {{
+          editing
+            ? tr`Stored passwords will be replaced, so enter them again.`
+            : tr`Quorate is read-only until you allow operations.`
+        }}
+      </p>
       <p class="guides">
-        <RouterLink to="/guide/attach">{{ t('attach.guide.attach') }}</RouterLink
-        ><RouterLink to="/guide/privileges">{{ t('attach.guide.privileges') }}</RouterLink>
+        <RouterLink to="/guide/attach">{{ tr`Guide to attaching` }}</RouterLink
+        ><RouterLink to="/guide/privileges">{{ tr`Required privileges` }}</RouterLink>
       </p>
     </header>
     <div v-if="!editing" class="column whole">
-      <Field :label="t('attach.paste.label')" :hint="pasteHint" :error="pasteError">
+      <Field :label="tr`Enter a host, or paste connection details`" :hint="pasteHint" :error="pasteError">
         <TextInput
           :model-value="pasted.text.value"
           mono
@@ -291,12 +296,12 @@ function onEnter(event: KeyboardEvent): void {
       </Field>
       <template v-if="!showsDetails">
         <div class="q-row">
-          <Button variant="primary" type="submit" :disabled="place === null">{{ t('setup.start') }}</Button>
-          <Button variant="quiet" @press="wantsDetails = true">{{ t('attach.details') }}</Button>
+          <Button variant="primary" type="submit" :disabled="place === null">{{ tr`Set up` }}</Button>
+          <Button variant="quiet" @press="wantsDetails = true">{{ tr`Enter the details yourself` }}</Button>
         </div>
         <details class="q-fold">
-          <summary>{{ t('attach.advanced') }}</summary>
-          <Field :label="t('hosts.form.config')" :hint="t('hosts.form.configHint')"
+          <summary>{{ tr`Advanced options` }}</summary>
+          <Field :label="tr`Custom SSH configuration`" :hint="tr`Same as ssh -F. The path is saved with the cluster.`"
             ><PathInput v-model="form.sshConfig" :maxlength="1024"
           /></Field>
         </details>
@@ -311,7 +316,7 @@ function onEnter(event: KeyboardEvent): void {
     </div>
     <LoadingState v-if="!loaded" />
     <div v-else-if="showsDetails" class="column">
-      <Panel :heading="t(editing ? 'attach.reached' : 'attach.understood')">
+      <Panel :heading="editing ? tr`Connection settings` : tr`Parsed as`">
         <TargetFields
           :model-value="form"
           :engines="engines"
@@ -319,7 +324,11 @@ function onEnter(event: KeyboardEvent): void {
           :engine-note="engineNote"
           :store="draft?.store"
           :errors="wasSubmitted ? errors : {}"
-          ><Field v-for="key of unsavedKeys" :key="key" :label="t(`attach.files.${key}`)" :hint="t('attach.fileHint')"
+          ><Field
+            v-for="key of unsavedKeys"
+            :key="key"
+            :label="findLabel(ATTACH_FILE_LABELS, key) ?? key"
+            :hint="tr`Optional. A file containing the same secret, which Quorate reads after each restart.`"
             ><PathInput :model-value="files[key] ?? ''" @update:model-value="files[key] = $event" /></Field
         ></TargetFields>
       </Panel>
@@ -331,7 +340,7 @@ function onEnter(event: KeyboardEvent): void {
       />
     </div>
     <section v-else class="examples whole">
-      <h2>{{ t('attach.examples') }}</h2>
+      <h2>{{ tr`Or start from an example` }}</h2>
       <Button
         v-for="each of engines"
         :key="each.id"
@@ -342,45 +351,59 @@ function onEnter(event: KeyboardEvent): void {
       >
     </section>
     <div v-if="loaded && showsDetails" class="column">
-      <Panel :heading="t('attach.report.title')">
+      <Panel :heading="tr`Test results`">
         <template #tools
-          ><Button :busy="pendingAction === 'test'" @press="test">{{ t('attach.test') }}</Button></template
+          ><Button :busy="pendingAction === 'test'" @press="test">{{ tr`Test connection` }}</Button></template
         >
         <LoadingState v-if="pendingAction !== null" :rows="3" />
         <FailureAdvice v-else-if="failure" role="alert" :failure="failure" />
         <ConnectionTestSteps v-else-if="report" :report="report" :engines="engines" @instead="testWithDetectedEngine" />
-        <p v-else class="faint">{{ wasSubmitted && answer?.engine === null ? engineNote : t('attach.report.idle') }}</p>
+        <p v-else class="faint">
+          {{
+            wasSubmitted && answer?.engine === null
+              ? engineNote
+              : tr`The test checks each endpoint step by step and changes nothing.`
+          }}
+        </p>
       </Panel>
-      <Panel v-if="mayBeDown" :heading="t('attach.down.title')">
-        <template #tools
-          ><Button :disabled="!engine" @press="submit(true)">{{ t('attach.down.anyway') }}</Button></template
-        >
-        <p>{{ t(engine ? 'attach.down.text' : 'attach.down.engine') }}</p>
+      <Panel v-if="mayBeDown" :heading="tr`Is the cluster down?`">
+        <template #tools><Button :disabled="!engine" @press="submit(true)">{{ tr`Attach anyway` }}</Button></template>
+        <p>
+          {{
+            engine
+              ? tr`List every member’s address, and attach the cluster anyway. With host access, Quorate reads the logs to find out why it is down.`
+              : tr`Choose the engine, and try again. The cluster can then be attached even if no member responds.`
+          }}
+        </p>
       </Panel>
-      <Panel v-if="report?.membersFound.length" flush :heading="t('attach.members.title')"
+      <Panel v-if="report?.membersFound.length" flush :heading="tr`Members to monitor`"
         ><DiscoveredMembers :report="report"
       /></Panel>
       <Panel>
         <div class="foot">
-          <Field v-if="!editing" class="name" :label="t('attach.name')"
+          <Field v-if="!editing" class="name" :label="tr`Name`"
             ><TextInput v-model="form.name" :placeholder="name" :maxlength="CLUSTER_NAME_CHARACTERS_MAX"
           /></Field>
-          <Button variant="quiet" @press="router.back()">{{ t('attach.cancel') }}</Button>
+          <Button variant="quiet" @press="router.back()">{{ tr`Cancel` }}</Button>
           <Button :variant="editing ? 'primary' : 'default'" type="submit" :busy="pendingAction === 'submit'">{{
-            editing ? t('attach.save') : t('attach.attach')
+            editing ? tr`Test and save` : tr`Attach`
           }}</Button>
           <template v-if="!editing">
-            <Button variant="primary" :busy="pendingAction === 'setup'" @press="setUp">{{ t('setup.start') }}</Button>
-            <p class="faint">{{ t('attach.difference') }}</p>
+            <Button variant="primary" :busy="pendingAction === 'setup'" @press="setUp">{{ tr`Set up` }}</Button>
+            <p class="faint">
+              {{
+                tr`“Attach” only starts monitoring. “Set up” also configures the store, logs, host commands and logins.`
+              }}
+            </p>
           </template>
         </div>
       </Panel>
     </div>
     <ConfirmDialog
       v-model:open="isErasing"
-      :title="t('resources.erase.title')"
-      :description="t('resources.erase.text')"
-      :confirm="t('attach.save')"
+      :title="tr`Delete the stored secret?`"
+      :description="tr`Quorate cannot restore the secret. You would have to enter it again.`"
+      :confirm="tr`Test and save`"
       @confirm="submit()"
     />
   </form>

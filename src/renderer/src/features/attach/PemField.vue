@@ -1,21 +1,20 @@
 <script setup lang="ts">
 /** Input for PEM text, pasted or loaded from a file, or for the path of a file that the console reads. */
 import { ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { openTextFile } from '../../bridge'
 import { useToasts } from '../../composables'
 import { Button, Field, TextInput } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const model = defineModel<string>({ required: true })
 const props = defineProps<{ label: string; hint: string; error?: string | null }>()
-const { t } = useI18n()
 const toasts = useToasts()
 const fileName = ref<string | null>(null)
 const PEM_CHARACTERS_MAX = 256 * 1024
 
 async function choose(): Promise<void> {
   const result = await openTextFile(props.label, ['.pem', '.crt', '.cer', '.key', '.txt'])
-  if (!result.ok) return toasts.fail(t('attach.errors.file'), result.error)
+  if (!result.ok) return toasts.fail(tr`Could not read the file`, result.error)
   if (result.value === null) return
   model.value = result.value.text
   fileName.value = result.value.name
@@ -24,10 +23,10 @@ async function choose(): Promise<void> {
 
 <template>
   <div class="pem">
-    <Field :label="label" :hint="fileName ? t('attach.chosen', { name: fileName }) : hint" :error="error">
+    <Field :label="label" :hint="fileName ? tr`Loaded ${fileName}.` : hint" :error="error">
       <TextInput v-model="model" mono :rows="2" :maxlength="PEM_CHARACTERS_MAX" placeholder="-----BEGIN" />
     </Field>
-    <Button class="choose" size="s" @press="choose">{{ t('attach.choose') }}</Button>
+    <Button class="choose" size="s" @press="choose">{{ tr`Choose a file` }}</Button>
   </div>
 </template>
 

@@ -1,15 +1,16 @@
 <script setup lang="ts">
 /** One setup: the cluster's checklist, and below it whatever is asked next. Leaving keeps what is in place. */
 import { computed, reactive, ref, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { SETUP_OPTIONS, type ChecklistItem, type SetupRequest } from '#contract/setup'
 import { listed, textOf } from '#core/base'
 import FailureAdvice from '../../components/engines/FailureAdvice.vue'
 import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
 import SetupChecklist from '../../components/setup/SetupChecklist.vue'
-import { useEngines, useTranslation } from '../../composables'
+import { useEngines } from '../../composables'
 import { Button, Checkbox, Field, LoadingState, Notice, Panel, Segmented, TextInput } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
+import { SETUP_LOGIN_LABELS, SETUP_TICK_LABELS } from './labels'
 import SetupFindings from './SetupFindings.vue'
 import SetupGrants from './SetupGrants.vue'
 import { useFirstIncident } from './useFirstIncident'
@@ -17,8 +18,6 @@ import { useSetup } from './useSetup'
 
 const props = defineProps<{ request: SetupRequest; ticked?: string | undefined }>()
 const emit = defineEmits<{ back: [] }>()
-const { t } = useI18n()
-const translate = useTranslation()
 const router = useRouter()
 const engines = useEngines()
 const firstIncident = useFirstIncident()
@@ -62,21 +61,22 @@ const next = computed(() => {
   const current = cluster.value
   if (usesExisting.value) {
     const user = login.user.trim() || engine.value?.defaultUser
-    return { text: t('setup.login.connect'), run: user ? () => flow.logIn({ ...login, user }) : null }
+    return { text: tr`Log in`, run: user ? () => flow.logIn({ ...login, user }) : null }
   }
-  if (setup.value?.hasContainerPassword) return { text: t('setup.login.connect'), run: flow.logInFromContainers }
+  if (setup.value?.hasContainerPassword) return { text: tr`Log in`, run: flow.logInFromContainers }
   if (stage.value === 'login')
-    return { text: t(adminLogin.value ? 'setup.login.run' : 'setup.login.ran'), run: () => flow.logIn() }
-  if (stage.value === 'hosts') return { text: t('setup.hosts.approve'), run: flow.readHosts }
+    return { text: adminLogin.value ? tr`Run the plan and log in` : tr`I have run the script`, run: () => flow.logIn() }
+  if (stage.value === 'hosts') return { text: tr`Inspect these hosts`, run: flow.readHosts }
   if (current === undefined) return null
   return hasWork.value
     ? {
-        text: t(
-          adminLogin.value || plan.value?.containerAdministrator ? 'setup.findings.run' : 'setup.findings.approve',
-        ),
+        text:
+          adminLogin.value || plan.value?.containerAdministrator
+            ? tr`Approve and run the plan`
+            : tr`Approve and finish`,
         run: flow.apply,
       }
-    : { text: t('setup.open', { name: current.name }), run: () => firstIncident.open(current) }
+    : { text: tr`Open ${current.name}`, run: () => firstIncident.open(current) }
 })
 
 function submit(): void {
@@ -90,9 +90,9 @@ watch([setup, failure], () => heading.value?.focus(), { flush: 'post' })
 
 <template>
   <form class="q-page narrow setup" novalidate @submit.prevent="submit">
-    <h1 ref="heading" tabindex="-1">{{ cluster ? t('setup.title', { name: cluster.name }) : t('attach.title') }}</h1>
+    <h1 ref="heading" tabindex="-1">{{ cluster ? tr`Set up ${cluster.name}` : tr`Attach a cluster` }}</h1>
     <FailureAdvice v-if="failure" role="alert" :failure="failure" />
-    <LoadingState v-else-if="!setup" :text="t('setup.searching')" />
+    <LoadingState v-else-if="!setup" :text="tr`Looking for the members and their store…`" />
     <template v-if="setup">
       <SetupChecklist v-if="setup.checklist.length > 0" :items="setup.checklist">
         <template #action="{ item }">
@@ -101,7 +101,7 @@ watch([setup, failure], () => heading.value?.focus(), { flush: 'post' })
             v-model="wishes[item.id]"
             class="wish"
             :disabled="busy"
-            :label="t(`setup.ticks.${item.id}`)"
+            :label="labelIn(SETUP_TICK_LABELS, item.id)"
           />
           <HostAccessButton
             v-else-if="item.id === 'logs' && item.state !== 'done' && isRead && setup.findings.length === 0 && cluster"
@@ -111,7 +111,7 @@ watch([setup, failure], () => heading.value?.focus(), { flush: 'post' })
           />
         </template>
       </SetupChecklist>
-      <section v-if="setup.problems.length > 0" class="q-stack tight" :aria-label="t('setup.remains')">
+      <section v-if="setup.problems.length > 0" class="q-stack tight" :aria-label="tr`What remains`">
         <Notice
           v-for="(problem, at) of setup.problems"
           :key="at"
@@ -122,55 +122,70 @@ watch([setup, failure], () => heading.value?.focus(), { flush: 'post' })
       </section>
       <Notice v-for="(note, at) of setup.notes" :key="at">{{ translate(note) }}</Notice>
 
-      <Panel v-if="stage === 'choose'" :heading="t('setup.choose')">
+      <Panel v-if="stage === 'choose'" :heading="tr`Which cluster?`">
         <div class="q-row">
           <Button v-for="{ id, label } of setup.choices" :key="id" :disabled="busy" @press="flow.choose(id)">{{
             label
           }}</Button>
         </div>
       </Panel>
-      <Panel v-else-if="stage === 'login'" :heading="t('setup.login.title')" :note="engine?.name">
+      <Panel v-else-if="stage === 'login'" :heading="tr`The cluster needs a monitoring login`" :note="engine?.name">
         <div class="q-stack">
           <div v-if="loginSources.length > 1" class="q-row">
             <Segmented
               v-model="loginSource"
-              :label="t('setup.login.title')"
-              :options="loginSources.map((value) => ({ value, text: t(`setup.login.${value}`) }))"
+              :label="tr`The cluster needs a monitoring login`"
+              :options="loginSources.map((value) => ({ value, text: labelIn(SETUP_LOGIN_LABELS, value) }))"
             />
           </div>
-          <p v-if="loginSource === 'containers'" class="q-muted">{{ t('setup.login.fromContainers') }}</p>
+          <p v-if="loginSource === 'containers'" class="q-muted">
+            {{ tr`Quorate reads the passwords configured in the containers, and sends them only to those containers.` }}
+          </p>
           <div v-if="usesExisting" class="q-columns">
-            <Field v-if="!engine?.tokenVariable" :label="t('attach.user')"
+            <Field v-if="!engine?.tokenVariable" :label="tr.context('attach')`User`"
               ><TextInput v-model="login.user" :placeholder="engine?.defaultUser" :maxlength="256"
             /></Field>
-            <Field :label="t(engine?.tokenVariable ? 'attach.token' : 'attach.password')"
+            <Field :label="engine?.tokenVariable ? tr`Token` : tr`Password`"
               ><TextInput v-model="login.password" type="password" :maxlength="4096"
             /></Field>
           </div>
         </div>
       </Panel>
-      <Panel v-else-if="stage === 'hosts'" :heading="t('setup.hosts.title')" :note="t('setup.hosts.note')">
+      <Panel v-else-if="stage === 'hosts'" :heading="tr`Inspect these hosts?`" :note="tr`Approval 1 of 2`">
         <div class="q-stack">
-          <p class="q-muted">{{ t('setup.hosts.text') }}</p>
+          <p class="q-muted">
+            {{
+              tr`Quorate looks for the members’ units, logs and commands, and changes nothing. It shows new host keys before it logs in. Clear a name to skip that host.`
+            }}
+          </p>
           <div v-for="{ host, members, presumed } of setup.hosts" :key="host" class="host">
             <TextInput
               :model-value="hostNames.get(host) ?? host"
               mono
-              :label="t('setup.hosts.name', { host })"
+              :label="tr`SSH name of ${host}`"
               :maxlength="1024"
               @update:model-value="hostNames.set(host, $event)"
             />
             <span>{{
-              translate(listed([...members, ...presumed.map((endpoint) => t('setup.hosts.presumed', { endpoint }))]))
+              translate(
+                listed([
+                  ...members,
+                  ...presumed.map((endpoint) => tr`Possibly ${endpoint} (Quorate will try the monitoring login there)`),
+                ]),
+              )
             }}</span>
           </div>
         </div>
       </Panel>
       <SetupFindings v-else-if="setup.findings.length > 0" :findings="setup.findings" />
-      <Panel v-if="isRead && plan?.rootEnables" :heading="t('setup.root.title')">
+      <Panel v-if="isRead && plan?.rootEnables" :heading="tr`Rights that amount to root`">
         <div class="q-stack tight">
-          <Checkbox v-model="wishes.root" :disabled="busy" :label="t('setup.root.tick')" />
-          <p class="q-muted">{{ t('setup.root.text', { features: translate(plan.rootEnables) }) }}</p>
+          <Checkbox v-model="wishes.root" :disabled="busy" :label="tr`Grant what amounts to root`" />
+          <p class="q-muted">
+            {{
+              tr`Needed for ${translate(plan.rootEnables)}. Whoever obtains Quorate’s login for changes, or its SSH access, can then take over the database. Without these rights, a plan that needs one prints its statement.`
+            }}
+          </p>
         </div>
       </Panel>
       <SetupGrants
@@ -184,20 +199,20 @@ watch([setup, failure], () => heading.value?.focus(), { flush: 'post' })
     </template>
     <div class="q-row end">
       <p v-if="setup && turnsOn('operations')" class="q-grow q-muted">
-        {{ t('setup.operated', { names: translate(listed(setup.operated)) }) }}
+        {{ tr`Operations will be allowed on ${translate(listed(setup.operated))}.` }}
       </p>
-      <Button v-if="!cluster" variant="quiet" @press="emit('back')">{{ t('setup.back') }}</Button>
+      <Button v-if="!cluster" variant="quiet" @press="emit('back')">{{ tr.context('setup')`Back` }}</Button>
       <Button
         v-else-if="!isRead || hasWork"
         variant="quiet"
         @press="router.push({ name: 'cluster-settings', params: { clusterId: cluster.id } })"
-        >{{ t('setup.later') }}</Button
+        >{{ tr`Finish later` }}</Button
       >
       <Button
         v-if="isRead && (setup?.problems.length || plan?.hosts.length)"
         :disabled="busy"
         @press="flow.readHosts"
-        >{{ t('setup.again') }}</Button
+        >{{ tr`Check again` }}</Button
       >
       <Button v-if="next" variant="primary" type="submit" :busy="busy" :disabled="!next.run || !isPlanned">{{
         next.text

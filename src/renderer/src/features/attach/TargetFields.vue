@@ -1,13 +1,14 @@
 <script setup lang="ts">
 /** The parsed connection target, as editable fields. */
 import { computed, shallowRef, useId, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { plaintextOptionsOf, takesAddressMap, type EngineDescription, type TargetField } from '#contract/engines'
 import type { UsedHost } from '#contract/hosts'
 import { KUBERNETES_SCHEME } from '#core/base'
 import { useConsole, useRequest, useStream, useSystem } from '../../composables'
 import PathInput from '../../components/editing/PathInput.vue'
 import { Button, Checkbox, Field, Select, TextInput } from '../../ui'
+import { labelIn, locale, tr } from '../../ui/i18n'
+import { ATTACH_SECRET_LABELS, ATTACH_SECURITY_LABELS, attachErrorLabels } from './labels'
 import { isThroughSsh, needsKubeconfig, optionsOf, plaintextOptionFor, type AttachForm, type FormErrors } from './model'
 import PemField from './PemField.vue'
 
@@ -20,7 +21,6 @@ const props = defineProps<{
   errors: FormErrors
 }>()
 const SECURITIES = ['offered', 'plain', 'full', 'ca', 'none'] as const
-const { t, locale } = useI18n()
 const system = useSystem()
 const engine = computed(() => props.engines.find(({ id }) => id === form.value.engine))
 const acceptsField = (field: TargetField): boolean => engine.value?.fields.includes(field) ?? true
@@ -44,7 +44,7 @@ const security = computed<(typeof SECURITIES)[number]>({
 })
 const errorOf = (field: keyof FormErrors): string | null => {
   const error = props.errors[field]
-  return error ? t(`attach.errors.${error.key}`, { text: error.text ?? '' }) : null
+  return error ? labelIn(attachErrorLabels(error.text ?? ''), error.key) : null
 }
 
 /** Emptying the field does not fold it away. */
@@ -80,29 +80,28 @@ function setViaHost(via: string): void {
 
 <template>
   <div class="fields">
-    <Field :label="t('attach.engine')" :hint="engineNote">
+    <Field :label="tr`Engine`" :hint="engineNote">
       <Select
         v-model="form.engine"
         :disabled="isEngineFixed"
-        :options="[
-          { value: '', text: t('attach.askPort') },
-          ...engines.map(({ id, name }) => ({ value: id, text: name })),
-        ]"
+        :options="[{ value: '', text: tr`Auto-detect` }, ...engines.map(({ id, name }) => ({ value: id, text: name }))]"
       />
     </Field>
-    <Field v-if="!engine?.addressOption" :label="t('attach.security')"
+    <Field v-if="!engine?.addressOption" :label="tr`Transport`"
       ><Select
         v-model="security"
-        :options="securities.map((value) => ({ value, text: t(`attach.securities.${value}`) }))"
+        :options="securities.map((value) => ({ value, text: labelIn(ATTACH_SECURITY_LABELS, value) }))"
     /></Field>
     <Field
       v-if="!engine?.addressOption"
       class="wide"
-      :label="t('attach.endpoints')"
+      :label="tr`Endpoints`"
       :hint="
         store
-          ? t('attach.fromStore', { store })
-          : t(engine && !engine.forgetsMembers ? 'attach.endpointsHint' : 'attach.allEndpoints')
+          ? tr`If empty, members are discovered from ${store}.`
+          : engine && !engine.forgetsMembers
+            ? tr`One member is enough. Separate several with commas.`
+            : tr`Separate members with commas. List them all: some may not be discovered.`
       "
       :error="errorOf('endpoints')"
     >
@@ -112,31 +111,37 @@ function setViaHost(via: string): void {
         :placeholder="engine?.defaultSocket ?? `host:${engine?.defaultPort ?? 'port'}`"
       />
     </Field>
-    <Field v-if="acceptsField('user')" :label="t('attach.user')" :error="errorOf('user')"
+    <Field v-if="acceptsField('user')" :label="tr.context('attach')`User`" :error="errorOf('user')"
       ><TextInput v-model="form.user" :placeholder="engine?.defaultUser" :maxlength="256"
     /></Field>
     <div v-if="acceptsField('password') && form.isPasswordHeld" class="held">
-      <span>{{ t(engine?.tokenVariable ? 'attach.heldToken' : 'attach.held') }}</span
-      ><Button size="s" @press="form.isPasswordHeld = false">{{ t('attach.replace') }}</Button>
+      <span>{{
+        engine?.tokenVariable ? tr`The pasted token will be used.` : tr`The pasted password will be used.`
+      }}</span><Button size="s" @press="form.isPasswordHeld = false">{{ tr`Enter another` }}</Button>
     </div>
-    <Field v-else-if="acceptsField('password')" :label="t(engine?.tokenVariable ? 'attach.token' : 'attach.password')"
+    <Field v-else-if="acceptsField('password')" :label="engine?.tokenVariable ? tr`Token` : tr`Password`"
       ><TextInput v-model="form.password" type="password" autocomplete="new-password" :maxlength="4096"
     /></Field>
-    <Field v-if="engine?.secondPassword" :label="engine.secondPassword[locale === 'zh-CN' ? locale : 'en']">
+    <Field v-if="engine?.secondPassword" :label="engine.secondPassword[locale]">
       <TextInput v-model="form.secondPassword" type="password" autocomplete="new-password" :maxlength="4096" />
     </Field>
     <template v-if="engine?.takesDbAuth">
-      <Field class="first" :label="t('attach.dbUser')" :hint="t('attach.dbUserHint')" :error="errorOf('dbUser')">
+      <Field
+        class="first"
+        :label="tr`Database user`"
+        :hint="tr`Optional. If set, each member’s database is queried too.`"
+        :error="errorOf('dbUser')"
+      >
         <TextInput v-model="form.dbUser" :maxlength="256" />
       </Field>
-      <Field :label="t('attach.dbPassword')">
+      <Field :label="tr`Database password`">
         <TextInput v-model="form.dbPassword" type="password" autocomplete="new-password" :maxlength="4096" />
       </Field>
     </template>
     <Field
       v-for="option of options.filter(({ checked }) => !checked)"
       :key="option.name"
-      :label="option.label[locale === 'zh-CN' ? locale : 'en']"
+      :label="option.label[locale]"
       :error="option.name === engine?.addressOption ? errorOf('context') : null"
     >
       <TextInput
@@ -153,62 +158,78 @@ function setViaHost(via: string): void {
       <PemField
         v-model="form.ca"
         class="wide"
-        :label="t('attach.ca')"
-        :hint="t('attach.caHint')"
+        :label="tr`Certificate authority`"
+        :hint="tr`PEM or a file path. Leave empty to use the system trust store.`"
         :error="errorOf('ca')"
       />
       <PemField
         v-if="acceptsField('certificate')"
         v-model="form.certificate"
-        :label="t('attach.certificate')"
-        :hint="t('attach.pemHint')"
+        :label="tr`Client certificate`"
+        :hint="tr`PEM or a file path`"
         :error="errorOf('certificate')"
       />
       <PemField
         v-if="acceptsField('key')"
         v-model="form.key"
-        :label="t('attach.key')"
-        :hint="t('attach.pemHint')"
+        :label="tr`Client key`"
+        :hint="tr`PEM or a file path`"
         :error="errorOf('key')"
       />
       <Field
         v-if="acceptsField('serverName') && form.security === 'full'"
         class="wide"
-        :label="t('attach.serverName')"
-        :hint="t('attach.serverNameHint')"
+        :label="tr`Server name`"
+        :hint="tr`Only needed if the certificate is issued for another host name`"
         ><TextInput v-model="form.serverName" mono :maxlength="253"
       /></Field>
     </template>
-    <Field class="first" :label="t('attach.via')" :hint="t('attach.viaHint')">
+    <Field
+      class="first"
+      :label="tr`Through host`"
+      :hint="tr`An SSH host, or k8s://CONTEXT/NAMESPACE. Quorate can also discover the engines there.`"
+    >
       <TextInput
         :model-value="form.via"
         mono
         :list="hostsId"
-        :placeholder="t('attach.direct')"
+        :placeholder="tr`direct`"
         :maxlength="1024"
         @update:model-value="setViaHost"
       />
       <datalist :id="hostsId"><option v-for="name of hosts" :key="name" :value="name" /></datalist>
     </Field>
-    <Field v-if="isThroughSsh(form)" :label="t('hosts.form.config')" :hint="t('hosts.form.configHint')"
+    <Field
+      v-if="isThroughSsh(form)"
+      :label="tr`Custom SSH configuration`"
+      :hint="tr`Same as ssh -F. The path is saved with the cluster.`"
       ><PathInput v-model="form.sshConfig" :maxlength="1024"
     /></Field>
-    <Field v-if="needsKubeconfig(form)" :label="t('attach.kubeconfig')" :hint="t('attach.kubeconfigHint')"
+    <Field
+      v-if="needsKubeconfig(form)"
+      :label="tr`Kubeconfig`"
+      :hint="tr`A file path. Leave empty to use KUBECONFIG or ~/.kube/config.`"
       ><PathInput v-model="form.kubeconfig" :maxlength="4096"
     /></Field>
     <details v-if="takesAddressMap(form)" class="wide" :open="isMapOpen">
-      <summary>{{ t('attach.behindNat') }}</summary>
-      <Field :label="t('attach.addressMap')" :hint="t('attach.addressMapHint')" :error="errorOf('addressMap')">
+      <summary>{{ tr`Members in containers or behind NAT` }}</summary>
+      <Field
+        :label="tr`Address map`"
+        :hint="
+          tr`One line per member: the address that it announces, “=”, and the address that is reachable from here.`
+        "
+        :error="errorOf('addressMap')"
+      >
         <TextInput v-model="form.addressMap" mono :rows="3" placeholder="db2:5432=localhost:5433" />
       </Field>
     </details>
     <details v-if="switches.length > 0" class="wide" :open="switches.some(({ name }) => name in form.options)">
-      <summary>{{ t('attach.advanced') }}</summary>
+      <summary>{{ tr`Advanced options` }}</summary>
       <Checkbox
         v-for="{ name, label, checked = '' } of switches"
         :key="name"
         :model-value="form.options[name] === checked"
-        :label="label[locale === 'zh-CN' ? locale : 'en']"
+        :label="label[locale]"
         @update:model-value="form.options[name] = $event ? checked : ''"
       />
     </details>
@@ -216,7 +237,7 @@ function setViaHost(via: string): void {
       v-if="form.isPasswordHeld || form.password !== '' || form.dbPassword !== '' || form.key.includes('-----')"
       class="faint wide"
     >
-      {{ t(`attach.secrets.${system.status?.secretStore ?? 'memory-only'}`) }}
+      {{ labelIn(ATTACH_SECRET_LABELS, system.status?.secretStore ?? 'memory-only') }}
     </p>
     <slot />
   </div>

@@ -1,4 +1,5 @@
 import { siteOf } from '#contract/sites'
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
@@ -7,7 +8,7 @@ export default {
       path: '/attach',
       name: 'attach',
       component: () => import('./Page.vue'),
-      meta: { title: 'shell.rail.attach', isForAdmins: true, noTime: true },
+      meta: { title: t`Attach a cluster`, isForAdmins: true, noTime: true },
     },
     {
       path: '/clusters/:clusterId/credentials',

@@ -1,16 +1,16 @@
 <script setup lang="ts">
 /** The two-person rule. Only a second admin can lift it, so it cannot be turned on without one. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { TokenInfo } from '#contract/access'
 import { isSamePerson, needsApproval } from '#contract/approvals'
 import type { ClusterInfo } from '#contract/clusters'
 import { isSameName } from '#core/base'
 import { useAccess, useConsole, useFailureFormatter, useRequest } from '../../composables'
 import { ConfirmDialog, FailureNotice, Field, Switch } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ cluster: ClusterInfo; disabled: boolean }>()
-const [{ t }, client, access, formatFailure] = [useI18n(), useConsole(), useAccess(), useFailureFormatter()]
+const [client, access, formatFailure] = [useConsole(), useAccess(), useFailureFormatter()]
 /** On a server, the user that runs it can always approve in a terminal. */
 const isOnServer = props.cluster.site !== undefined || access.identity?.isSignedIn === true
 const { run: load, value: tokens } = useRequest(() => client.call('tokens.list', {}))
@@ -31,7 +31,15 @@ const { run: set, failure } = useRequest((_signal, approval: boolean) => {
 </script>
 
 <template>
-  <Field inline :label="t('approvals.require')" :hint="t(isAlone ? 'approvals.nobody' : 'approvals.requireHint')">
+  <Field
+    inline
+    :label="tr`Require approval by a second person`"
+    :hint="
+      isAlone
+        ? tr`Nobody else would be able to approve requests. First give another person an admin token: search for “Access”.`
+        : tr`This also marks the cluster as protected. Turning approval off needs approval too.`
+    "
+  >
     <Switch
       :model-value="needsApproval(cluster)"
       :disabled="disabled || isAlone"
@@ -41,9 +49,11 @@ const { run: set, failure } = useRequest((_signal, approval: boolean) => {
   <FailureNotice v-if="failure" :words="formatFailure(failure)" />
   <ConfirmDialog
     v-model:open="isAsking"
-    :title="t('approvals.require')"
-    :description="t('approvals.confirm')"
-    :confirm="t('approvals.turnOn')"
+    :title="tr`Require approval by a second person`"
+    :description="
+      tr`Operations, detaching, and turning this setting off will then need approval from another person signed in to a Quorate server.`
+    "
+    :confirm="tr`Require approval`"
     @confirm="set(true)"
   />
 </template>

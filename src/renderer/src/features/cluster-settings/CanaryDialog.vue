@@ -1,17 +1,16 @@
 <script setup lang="ts">
 /** Enables or disables the canary write of a cluster. */
 import { reactive, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { CANARY_TIMEOUT_MS } from '#contract/canary'
 import type { ClusterInfo } from '#contract/clusters'
 import type { EngineDescription } from '#contract/engines'
 import FormDialog from '../../components/editing/FormDialog.vue'
 import { useConsole, useRequest } from '../../composables'
 import { Button, ConfirmDialog, Field, TextInput } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ cluster: ClusterInfo; engine: EngineDescription }>()
 const emit = defineEmits<{ close: [] }>()
-const { t } = useI18n()
 const client = useConsole()
 const clusterId = props.cluster.id
 const form = reactive({ user: '', password: '' })
@@ -34,29 +33,41 @@ function stop() {
 
 <template>
   <FormDialog
-    :title="t('canary.title', { name: cluster.name })"
-    :description="t('canary.text', { target: engine.canaryTarget })"
-    :action="t(status?.isOn ? 'canary.again' : 'canary.on')"
+    :title="tr`Canary writes for ${cluster.name}`"
+    :description="
+      tr`Every 5 s Quorate writes ${engine.canaryTarget ?? ''} on the leader, and the summary shows whether the write was acknowledged. Nothing else is written.`
+    "
+    :action="status?.isOn ? tr`Use these credentials` : tr`Enable`"
     :send="start"
     @close="emit('close')"
   >
     <slot />
-    <p v-if="status?.isOn" role="status">{{ t('canary.isOn') }} {{ status.isInMemory ? t('canary.inMemory') : '' }}</p>
-    <Field v-if="!engine.tokenVariable" :label="t('canary.user')" :hint="t('canary.userHint')"
+    <p v-if="status?.isOn" role="status">
+      {{ tr`The canary is enabled.` }}
+      {{ status.isInMemory ? tr`The canary’s credentials are held in memory until Quorate exits.` : '' }}
+    </p>
+    <Field
+      v-if="!engine.tokenVariable"
+      :label="tr`User`"
+      :hint="
+        tr`A dedicated user that can write only the canary’s data. Leave empty if the engine requires no authentication.`
+      "
       ><TextInput v-model="form.user" autocomplete="off" :maxlength="256"
     /></Field>
     <Field
-      :label="t(engine.tokenVariable ? 'canary.token' : 'canary.password')"
-      :hint="engine.tokenVariable && t('canary.tokenHint')"
+      :label="engine.tokenVariable ? tr`Token` : tr`Password`"
+      :hint="
+        engine.tokenVariable && tr`A dedicated token that can write only the canary’s data. Quorate does not renew it.`
+      "
       ><TextInput v-model="form.password" type="password" autocomplete="off"
     /></Field>
     <template #buttons="{ run }">
-      <Button v-if="status?.isOn" @press="status.user ? (isErasing = true) : run(stop)">{{ t('canary.off') }}</Button>
+      <Button v-if="status?.isOn" @press="status.user ? (isErasing = true) : run(stop)">{{ tr`Disable` }}</Button>
       <ConfirmDialog
         v-model:open="isErasing"
-        :title="t('canary.erase')"
-        :description="t('resources.erase.text')"
-        :confirm="t('canary.off')"
+        :title="tr`Disable the canary, and delete its credentials?`"
+        :description="tr`Quorate cannot restore the secret. You would have to enter it again.`"
+        :confirm="tr`Disable`"
         @confirm="run(stop)"
       />
     </template>

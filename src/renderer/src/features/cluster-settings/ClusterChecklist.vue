@@ -1,14 +1,13 @@
 <script setup lang="ts">
 /** The checklist with one button for each item. `rowOf` returns the form of an item that has its own. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ClusterInfo } from '#contract/clusters'
 import { SETUP_OPTIONS, type ChecklistItem } from '#contract/setup'
 import { useCanSetUp } from '../../components/hosts/useCanSetUp'
 import SetupButton from '../../components/setup/SetupButton.vue'
 import SetupChecklist from '../../components/setup/SetupChecklist.vue'
-import { useTranslation } from '../../composables'
 import { Button } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
 
 const props = defineProps<{
   cluster: ClusterInfo
@@ -16,8 +15,6 @@ const props = defineProps<{
   rowOf: (item: ChecklistItem) => { readonly id: string; readonly text: string } | undefined
 }>()
 const emit = defineEmits<{ choose: [rowId: string] }>()
-const { t } = useI18n()
-const translate = useTranslation()
 const isAdmin = useCanSetUp(() => props.cluster.id)
 const canSetUp = computed(() => isAdmin.value && !props.cluster.isDeclared)
 
@@ -33,7 +30,7 @@ function change(item: ChecklistItem): void {
         v-if="canSetUp && items.some(({ state }) => state !== 'done')"
         variant="primary"
         :cluster-id="cluster.id"
-        >{{ t('setup.complete') }}</SetupButton
+        >{{ tr`Complete the setup…` }}</SetupButton
       >
     </template>
     <template #action="{ item }">
@@ -42,15 +39,15 @@ function change(item: ChecklistItem): void {
         v-else-if="canSetUp && item.state !== 'done'"
         :cluster-id="cluster.id"
         :ticked="item.id"
-        :aria-label="t('setup.addOne', { item: translate(item.title) })"
-        >{{ t('setup.add') }}</SetupButton
+        :aria-label="tr`Set up: ${translate(item.title)}`"
+        >{{ tr`Set up…` }}</SetupButton
       >
       <Button
         v-else-if="canSetUp && !SETUP_OPTIONS.some((id) => id === item.id)"
         size="s"
-        :aria-label="t('setup.changeOne', { item: translate(item.title) })"
+        :aria-label="tr`Change: ${translate(item.title)}`"
         @press="change(item)"
-        >{{ t('setup.change') }}</Button
+        >{{ tr`Change…` }}</Button
       >
     </template>
   </SetupChecklist>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** A row for each setting and action of a cluster. Destructive ones need confirmation: if it is protected, its name. */
 import { computed, defineAsyncComponent, ref, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import type { ClusterInfo } from '#contract/clusters'
 import type { ChecklistItem } from '#contract/setup'
@@ -16,22 +15,33 @@ import {
   useFailureFormatter,
   useRequest,
   useToasts,
-  useTranslation,
 } from '../../composables'
 import { usePrometheusSources } from '../../composables/charts/prometheus-sources'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import DeclaredNote from '../../components/config/DeclaredNote.vue'
 import AddEndpointDialog from '../../components/engines/AddEndpointDialog.vue'
+import { MODE_LABELS } from '../../composables/labels/operations'
 import { Button, Checkbox, ConfirmDialog, Field, Panel, TextInput } from '../../ui'
+import { findLabel, labelIn, tr, translate } from '../../ui/i18n'
 import CanaryDialog from './CanaryDialog.vue'
 import ClusterChecklist from './ClusterChecklist.vue'
 import DependencyDialog from './DependencyDialog.vue'
+import {
+  CLUSTER_SETTING_HINTS,
+  CLUSTER_SETTING_LABELS,
+  CLUSTER_SETTING_SECRET_LABELS,
+  CLUSTER_SETTING_SECTION_LABELS,
+  REMOVAL_CONFIRMATIONS,
+  REMOVAL_TEXTS,
+  SHELL_MENU_LABELS,
+  removalTitles,
+} from './labels'
 import Permissions from './Permissions.vue'
 import PrometheusDialog from './PrometheusDialog.vue'
 import SetupOffer from './SetupOffer.vue'
 
 interface Row {
-  readonly id: string
+  readonly id: keyof typeof CLUSTER_SETTING_LABELS
   /** Of its button. */
   readonly text: string
   readonly value?: string | null | undefined
@@ -57,11 +67,9 @@ const ResourceDialog = defineAsyncComponent(() => import('../../components/editi
 const props = defineProps<{ cluster: ClusterInfo }>()
 const NAME_MAX = 60
 const access = useAccess()
-const { t } = useI18n()
 const router = useRouter()
 const client = useConsole()
 const toasts = useToasts()
-const translate = useTranslation()
 const formatFailure = useFailureFormatter()
 const activeDialog = ref<
   | 'capture'
@@ -123,10 +131,10 @@ const connectionText = computed(() => {
   } = connection.value
   return [
     endpoints.join(', '),
-    via && t('sites.through', { via }),
+    via && tr`through ${via}`,
     auth?.user,
-    t(`clusterSettings.secrets.${secretsHeld}`),
-    settings.value && t(`operations.modes.${settings.value.mode}`),
+    labelIn(CLUSTER_SETTING_SECRET_LABELS, secretsHeld),
+    settings.value && labelIn(MODE_LABELS, settings.value.mode),
   ]
     .filter(Boolean)
     .join(' · ')
@@ -134,34 +142,38 @@ const connectionText = computed(() => {
 
 const sections = computed(() => {
   const { id, name, group, critical, kind, paused } = props.cluster
-  const [isAttached, power] = [!isManaged.value, paused ? 'start' : 'stop']
-  const all: Record<string, readonly (Row | false)[]> = {
+  const [isAttached, power] = [!isManaged.value, paused ? 'start' : 'stop'] as const
+  const all: Record<keyof typeof CLUSTER_SETTING_SECTION_LABELS, readonly (Row | false)[]> = {
     general: [
-      { id: 'rename', text: t('shell.menu.rename'), value: name },
-      { id: 'group', text: t('overview.group.menu'), value: group },
-      { id: 'mark', text: t(critical ? 'clusterSettings.mark.off' : 'clusterSettings.mark.on') },
+      { id: 'rename', text: tr`Rename`, value: name },
+      { id: 'group', text: tr`Set group`, value: group },
+      { id: 'mark', text: critical ? tr`Remove protection` : tr`Protect` },
     ],
     connection: [
-      isAttached && { id: 'credentials', text: t('clusterSettings.credentials.edit'), value: connectionText.value },
-      isAttached && { id: 'address', text: t('attach.member.add') },
-      isAttached && { id: 'depends', text: t('depends.menu') },
+      isAttached && { id: 'credentials', text: tr`Edit connection`, value: connectionText.value },
+      isAttached && { id: 'address', text: tr`Add a member’s address` },
+      isAttached && { id: 'depends', text: tr`Depends on…` },
       engine.value?.canaryTarget !== undefined && {
         id: 'canary',
-        text: t('canary.menu'),
-        value: canary.value?.isOn ? t('canary.isOn') : null,
+        text: tr`Canary…`,
+        value: canary.value?.isOn ? tr`The canary is enabled.` : null,
       },
-      sources.engines.includes(kind) && { id: 'prometheus', text: t('prometheus.menu'), value: sources.of(id)?.url },
-      isAttached && isOwn.value && { id: 'capture', text: t('clusterSettings.capture.edit') },
+      sources.engines.includes(kind) && {
+        id: 'prometheus',
+        text: tr`History from Prometheus…`,
+        value: sources.of(id)?.url,
+      },
+      isAttached && isOwn.value && { id: 'capture', text: tr`Save evidence…` },
     ],
     cluster: [
-      !isAttached && { id: power, text: t(`shell.menu.${power}`) },
+      !isAttached && { id: power, text: labelIn(SHELL_MENU_LABELS, power) },
       isAttached
-        ? { id: 'detach', text: t('shell.menu.detach'), isDangerous: true }
-        : { id: 'delete', text: t('shell.menu.delete'), isDangerous: true },
+        ? { id: 'detach', text: tr`Detach the cluster`, isDangerous: true }
+        : { id: 'delete', text: tr`Delete the cluster`, isDangerous: true },
     ],
   }
-  return Object.entries(all)
-    .map(([section, rows]) => [section, rows.filter((row) => row !== false)] as const)
+  return (['general', 'connection', 'cluster'] as const)
+    .map((section) => [section, all[section].filter((row) => row !== false)] as const)
     .filter(([, rows]) => rows.length > 0)
 })
 const entries = computed(() => sections.value.flatMap(([, rows]) => rows).filter(isAllowed))
@@ -223,10 +235,11 @@ function choose(id: string): void {
     void callOrToast(
       // A dormant rule of approval must not come back with the protection.
       client.call('clusters.mark', { clusterId, critical: !props.cluster.critical, approval: false }),
-      t('shell.failed.mark'),
+      tr`Could not change the protection setting`,
     )
   else if (id === 'permissions') showPermissions()
-  else if (id === 'start') void callOrToast(client.call('sandbox.start', { clusterId }), t('shell.failed.start'))
+  else if (id === 'start')
+    void callOrToast(client.call('sandbox.start', { clusterId }), tr`Could not start the cluster`)
   else if (id === 'credentials' && !isOwn.value) void router.push({ name: 'credentials', params: { clusterId } })
   else activeDialog.value = id as typeof activeDialog.value
 }
@@ -277,11 +290,11 @@ const setOpen = (open: boolean): void => {
   <ClusterChecklist v-if="checklist?.length" :cluster="cluster" :items="checklist" :row-of="rowOf" @choose="choose" />
   <template v-for="[name, rows] of sections" :key="name">
     <Permissions v-if="name === 'cluster'" ref="permissionsPart" :cluster-id="cluster.id" />
-    <Panel flush :heading="t(`clusterSettings.sections.${name}`)">
+    <Panel flush :heading="labelIn(CLUSTER_SETTING_SECTION_LABELS, name)">
       <ul class="q-divided">
         <li v-for="row of rows.filter((each) => !isInChecklist(each))" :key="row.id">
-          <b>{{ t(`clusterSettings.${row.id}.label`) }}</b>
-          <span :class="{ faint: !row.value }">{{ row.value || t(`clusterSettings.${row.id}.hint`) }}</span>
+          <b>{{ labelIn(CLUSTER_SETTING_LABELS, row.id) }}</b>
+          <span :class="{ faint: !row.value }">{{ row.value || findLabel(CLUSTER_SETTING_HINTS, row.id) }}</span>
           <Button
             v-if="isAllowed(row)"
             size="s"
@@ -291,10 +304,10 @@ const setOpen = (open: boolean): void => {
           >
         </li>
         <li v-if="name === 'general'">
-          <b>{{ t('clusterSettings.alerts') }}</b>
+          <b>{{ tr`Alerts` }}</b>
           <span class="q-row">
-            <RouterLink :to="{ name: 'rules' }">{{ t('shell.tabs.rules') }}</RouterLink>
-            <RouterLink :to="{ name: 'silences' }">{{ t('shell.tabs.silences') }}</RouterLink>
+            <RouterLink :to="{ name: 'rules' }">{{ tr`Alert rules` }}</RouterLink>
+            <RouterLink :to="{ name: 'silences' }">{{ tr`Silences` }}</RouterLink>
           </span>
         </li>
       </ul>
@@ -302,22 +315,25 @@ const setOpen = (open: boolean): void => {
   </template>
   <FormDialog
     v-if="activeDialog === 'rename' && !isOwn"
-    :title="t('shell.rename.title', { name: cluster.name })"
-    :action="t('shell.rename.save')"
+    :title="tr`Rename ${cluster.name}`"
+    :action="tr`Rename`"
     :disabled="newName.trim() === ''"
     :send="rename"
     @close="activeDialog = null"
   >
-    <Field :label="t('shell.rename.label')"><TextInput v-model="newName" :maxlength="NAME_MAX" /></Field>
+    <Field :label="tr`Name`"><TextInput v-model="newName" :maxlength="NAME_MAX" /></Field>
   </FormDialog>
   <FormDialog
     v-if="activeDialog === 'group' && !isOwn"
-    :title="t('overview.group.title', { name: cluster.name })"
-    :action="t('overview.group.save')"
+    :title="tr`Group of ${cluster.name}`"
+    :action="tr`Set group`"
     :send="regroup"
     @close="activeDialog = null"
   >
-    <Field :label="t('overview.group.label')" :hint="t('overview.group.hint')">
+    <Field
+      :label="tr.context('overview')`Group`"
+      :hint="tr`Used to sort and filter the overview. Leave empty for no group.`"
+    >
       <TextInput v-model="newName" :maxlength="NAME_MAX" />
     </Field>
   </FormDialog>
@@ -351,16 +367,20 @@ const setOpen = (open: boolean): void => {
   <ConfirmDialog
     v-if="destructiveAction"
     :open="true"
-    :title="t(`shell.${destructiveAction}.title`, { name: cluster.name })"
-    :description="t(`shell.${destructiveAction}.text`)"
-    :confirm="t(`shell.${destructiveAction}.confirm`)"
+    :title="labelIn(removalTitles(cluster.name), destructiveAction)"
+    :description="labelIn(REMOVAL_TEXTS, destructiveAction)"
+    :confirm="labelIn(REMOVAL_CONFIRMATIONS, destructiveAction)"
     :type-name="destructiveAction === 'delete' || cluster.critical ? cluster.name : undefined"
     :busy="busy"
     :error="error"
     @update:open="setOpen"
     @confirm="confirmed"
   >
-    <Checkbox v-if="destructiveAction === 'detach'" v-model="deleteHistory" :label="t('shell.detach.deleteHistory')" />
+    <Checkbox
+      v-if="destructiveAction === 'detach'"
+      v-model="deleteHistory"
+      :label="tr`Also delete its history, incidents, alert rules and functions`"
+    />
   </ConfirmDialog>
 </template>
 

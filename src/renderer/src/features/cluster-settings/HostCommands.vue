@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** The stop and start commands of each member, including those of members that have left. */
 import { computed, shallowRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { OperationSettings, Service } from '#contract/operation-settings'
 import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
 import { useDerivation } from '../../composables'
 import { Button, DataTable, Panel, type Column } from '../../ui'
+import { tr } from '../../ui/i18n'
 import ServiceDialog from './ServiceDialog.vue'
 
 interface Row {
@@ -15,7 +15,6 @@ interface Row {
 }
 
 const props = defineProps<{ clusterId: string; services: OperationSettings['services']; disabled?: boolean }>()
-const { t } = useI18n()
 const derivation = useDerivation(() => props.clusterId)
 const rows = computed<readonly Row[]>(() => {
   const names = new Map(derivation.value?.topology.nodes.map(({ id, name }) => [id, name]))
@@ -23,32 +22,32 @@ const rows = computed<readonly Row[]>(() => {
   return [...ids].map((id) => ({ id, name: names.get(id) ?? id, service: props.services[id] }))
 })
 const columns = computed<readonly Column<Row>[]>(() => [
-  { id: 'member', text: t('operate.form.labels.member'), value: (row) => row.name },
-  { id: 'host', text: t('operations.services.host') },
-  { id: 'stop', text: t('operations.services.stop'), minor: true },
-  { id: 'start', text: t('operations.services.start'), minor: true },
-  { id: 'edit', text: t('operations.services.change'), align: 'end' },
+  { id: 'member', text: tr.context('operate')`Member`, value: (row) => row.name },
+  { id: 'host', text: tr`SSH host` },
+  { id: 'stop', text: tr`Stop command`, minor: true },
+  { id: 'start', text: tr`Start command`, minor: true },
+  { id: 'edit', text: tr`Change`, align: 'end' },
 ])
 const edited = shallowRef<Row | null>(null)
 </script>
 
 <template>
-  <Panel flush :heading="t('operations.services.heading')" :note="t('operations.services.note')">
+  <Panel
+    flush
+    :heading="tr`Host access`"
+    :note="tr`Used to read metrics and logs, and for operations that stop and start a member.`"
+  >
     <template #tools><HostAccessButton :cluster-id="clusterId" size="s" /></template>
-    <DataTable :label="t('operations.services.heading')" :rows="rows" :columns="columns" :row-key="(row) => row.id">
+    <DataTable :label="tr`Host access`" :rows="rows" :columns="columns" :row-key="(row) => row.id">
       <template #cell-host="{ row }"
-        ><span :class="{ faint: !row.service }">{{ row.service?.host ?? t('operations.notSet') }}</span></template
+        ><span :class="{ faint: !row.service }">{{ row.service?.host ?? tr`Not set` }}</span></template
       >
       <template #cell-stop="{ row }"><code>{{ row.service?.stop }}</code></template>
       <template #cell-start="{ row }"><code>{{ row.service?.start }}</code></template>
       <template #cell-edit="{ row }"
-        ><Button
-          size="s"
-          :aria-label="t('operations.editOf', { name: row.name })"
-          :disabled="disabled"
-          @press="edited = row"
-          >{{ t('operations.edit') }}</Button
-        ></template
+        ><Button size="s" :aria-label="tr`Edit: ${row.name}`" :disabled="disabled" @press="edited = row">{{
+          tr`Edit`
+        }}</Button></template
       >
     </DataTable>
     <ServiceDialog

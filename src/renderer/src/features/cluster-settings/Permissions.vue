@@ -1,19 +1,19 @@
 <script setup lang="ts">
 /** What operations may do on a cluster. A managed cluster needs neither logins nor host commands. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useAccess, useClusters, useFailureFormatter } from '../../composables'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import { Button, FailureNotice, Field, LoadingState, Notice, Panel, Switch } from '../../ui'
 import ApprovalSwitch from './ApprovalSwitch.vue'
 import HostCommands from './HostCommands.vue'
 import LoginDialog from '../../components/operations/LoginDialog.vue'
+import { OPERATION_LOGIN_HINTS, OPERATION_LOGIN_TITLES } from '../../composables/labels/operations'
+import { labelIn, tr } from '../../ui/i18n'
 import ManagerPanel from './ManagerPanel.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const LOGINS = ['operator', 'replication'] as const
 const access = useAccess()
-const { t } = useI18n()
 const formatFailure = useFailureFormatter()
 const clusters = useClusters()
 const { settings, failure, reload, setMode } = useOperationSettings(props.clusterId)
@@ -29,9 +29,15 @@ const cluster = computed(() => clusters.byId(props.clusterId))
   <div class="q-stack permissions" tabindex="-1">
     <FailureNotice v-if="failure" :words="formatFailure(failure)" />
     <LoadingState v-else-if="!settings" />
-    <Panel v-if="settings" :heading="t('shell.tabs.operation-settings')">
+    <Panel v-if="settings" :heading="tr`Permissions and logins`">
       <div class="q-fields">
-        <Field inline :label="t('operate.readOnly.allow')" :hint="t('operations.mode.hint')">
+        <Field
+          inline
+          :label="tr`Allow operations`"
+          :hint="
+            tr`While this is off, the cluster is read-only: you can make plans, but not apply them. Quorate never starts an operation by itself.`
+          "
+        >
           <Switch
             :model-value="settings.mode === 'operate'"
             :disabled="isLocked"
@@ -41,23 +47,27 @@ const cluster = computed(() => clusters.byId(props.clusterId))
         <ApprovalSwitch v-if="cluster" :cluster="cluster" :disabled="isLocked" /></div
     ></Panel>
     <template v-if="settings && isAttached">
-      <Panel :heading="t('operations.logins.heading')">
+      <Panel :heading="tr`Logins`">
         <div class="q-fields">
-          <Notice v-if="settings.lacksSecret" severity="warning">{{ t('operations.logins.lacksSecret') }}</Notice>
-          <Notice v-else-if="settings.isInMemory">{{ t('operations.logins.inMemory') }}</Notice>
+          <Notice v-if="settings.lacksSecret" severity="warning">{{
+            tr`A password was not stored. Enter it again before the next operation.`
+          }}</Notice>
+          <Notice v-else-if="settings.isInMemory">{{
+            tr`A password is held only in memory, until Quorate exits.`
+          }}</Notice>
           <div v-for="login of LOGINS" :key="login" class="login">
             <div>
-              <b>{{ t(`operations.logins.${login}.title`) }}</b>
-              <p class="faint">{{ t(`operations.logins.${login}.hint`) }}</p>
+              <b>{{ labelIn(OPERATION_LOGIN_TITLES, login) }}</b>
+              <p class="faint">{{ labelIn(OPERATION_LOGIN_HINTS, login) }}</p>
             </div>
             <code v-if="settings[`${login}User`] !== null">{{ settings[`${login}User`] }}</code>
-            <span v-else class="faint">{{ t('operations.notSet') }}</span>
+            <span v-else class="faint">{{ tr`Not set` }}</span>
             <Button
               size="s"
-              :aria-label="t('operations.editOf', { name: t(`operations.logins.${login}.title`) })"
+              :aria-label="tr`Edit: ${labelIn(OPERATION_LOGIN_TITLES, login)}`"
               :disabled="isLocked"
               @press="edited = login"
-              >{{ t('operations.edit') }}</Button
+              >{{ tr`Edit` }}</Button
             >
           </div>
         </div>

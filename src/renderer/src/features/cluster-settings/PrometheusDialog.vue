@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Configures the Prometheus server that scrapes a cluster's members, and shows the data it has for each member. */
 import { computed, reactive, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ClusterInfo } from '#contract/clusters'
 import { LABEL_SELECTOR, PROMETHEUS_URL, type PrometheusMemberMatch } from '#contract/prometheus'
 import { diff } from '#core/base'
@@ -9,11 +8,12 @@ import FormDialog from '../../components/editing/FormDialog.vue'
 import { useConsole, useFailureFormatter, useFormat, useRequest, useSystem } from '../../composables'
 import { usePrometheusSources } from '../../composables/charts/prometheus-sources'
 import { Button, ConfirmDialog, FailureNotice, Field, Notice, Switch, TextInput } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { PROMETHEUS_SECRET_LABELS } from './labels'
 
 const props = defineProps<{ cluster: ClusterInfo }>()
 const emit = defineEmits<{ close: [] }>()
 const EXAMPLES = { url: 'http://127.0.0.1:9090', selector: 'namespace="shop"' }
-const { t } = useI18n()
 const client = useConsole()
 const system = useSystem()
 const format = useFormat()
@@ -92,52 +92,60 @@ function remove() {
   return isCurrent() ? client.call('prometheus.remove', { clusterId }) : null
 }
 function describeMember({ instances, isAmbiguous, sinceMs, metrics }: PrometheusMemberMatch): string {
-  if (sinceMs === null) return t('prometheus.notFound')
-  return t(isAmbiguous ? 'prometheus.ambiguous' : 'prometheus.found', {
-    instances: instances.join(', '),
-    since: format.value.dateTime(sinceMs),
-    count: metrics.length,
-  })
+  if (sinceMs === null) return tr`Prometheus has no data for this member. Check its targets and the selector.`
+  return isAmbiguous
+    ? tr`Several targets match this member: ${instances.join(', ')}. Add a selector that picks one.`
+    : tr`Found in Prometheus as ${instances.join(', ')}, with data since ${format.value.dateTime(sinceMs)}. Metrics: ${metrics.length}.`
 }
+const selectorRule = computed(() => tr`Use label="value"; separate several with commas.`)
 </script>
 
 <template>
   <FormDialog
     :width-px="600"
-    :title="t('prometheus.title', { name: cluster.name })"
-    :description="t('prometheus.text')"
-    :action="t('prometheus.save')"
+    :title="tr`History of ${cluster.name} from Prometheus`"
+    :description="
+      tr`If a Prometheus server scrapes the members, charts can show its data for periods that Quorate did not record.`
+    "
+    :action="tr`Save`"
     :send="save"
     @close="emit('close')"
   >
-    <Field :label="t('prometheus.url')" :error="wasSubmitted && invalid.url ? t('prometheus.urlRule') : ''"
+    <Field
+      :label="tr`Prometheus URL`"
+      :error="wasSubmitted && invalid.url ? tr`Enter an http or https URL without a password or query string.` : ''"
       ><TextInput v-model="form.url" mono :placeholder="EXAMPLES.url"
     /></Field>
-    <Field v-if="via !== undefined" inline :label="t('prometheus.through', { host: via })"
+    <Field v-if="via !== undefined" inline :label="tr`Connect through ${via}`"
       ><Switch v-model="form.isThroughHost"
     /></Field>
-    <Field v-if="/^https/i.test(source.url)" :label="t('prometheus.ca')" :hint="t('prometheus.caHint')"
+    <Field
+      v-if="/^https/i.test(source.url)"
+      :label="tr`Certificate authority`"
+      :hint="tr`Path to a PEM file. Leave empty to use the system trust store.`"
       ><TextInput v-model="form.ca" mono
     /></Field>
     <Field
-      :label="t('prometheus.selector')"
-      :hint="t('prometheus.selectorHint')"
-      :error="wasSubmitted && invalid.selector ? t('prometheus.selectorRule') : ''"
+      :label="tr`Label selector`"
+      :hint="tr`Only needed if members of other clusters have the same names.`"
+      :error="wasSubmitted && invalid.selector ? selectorRule : ''"
     >
       <TextInput v-model="form.selector" mono :maxlength="1000" :placeholder="EXAMPLES.selector" />
     </Field>
-    <Field :label="t('resources.labels.cluster.tenant')"><TextInput v-model="form.tenant" mono /></Field>
+    <Field :label="tr`Tenant (Mimir, Cortex)`"><TextInput v-model="form.tenant" mono /></Field>
     <div class="q-columns">
-      <Field :label="t('prometheus.user')" :hint="t('prometheus.userHint')"
+      <Field :label="tr`User`" :hint="tr`Leave empty for a bearer token or no authentication.`"
         ><TextInput v-model="form.user" autocomplete="off"
       /></Field>
       <Field
-        :label="t(source.user === '' ? 'prometheus.token' : 'prometheus.password')"
-        :hint="t(`prometheus.secret.${secretHint}`)"
+        :label="source.user === '' ? tr`Token` : tr`Password`"
+        :hint="labelIn(PROMETHEUS_SECRET_LABELS, secretHint)"
         ><TextInput v-model="form.secret" type="password" autocomplete="off"
       /></Field>
     </div>
-    <Notice v-if="isStale" severity="warning" :title="t('failures.stale.text')">{{ t('failures.stale.hint') }}</Notice>
+    <Notice v-if="isStale" severity="warning" :title="tr`The item has changed since it was read.`">{{
+      tr`Reload the item, and repeat the change.`
+    }}</Notice>
     <FailureNotice v-else-if="check.failure.value" :words="formatFailure(check.failure.value)" />
     <dl v-else-if="check.value.value" class="q-facts" role="status">
       <template v-for="(member, at) of check.value.value" :key="at"
@@ -146,13 +154,13 @@ function describeMember({ instances, isAmbiguous, sinceMs, metrics }: Prometheus
       >
     </dl>
     <template #buttons="{ run }">
-      <Button v-if="configured" @press="isErasing = true">{{ t('prometheus.remove') }}</Button>
-      <Button :busy="check.busy.value" @press="validate() && check.run()">{{ t('prometheus.check') }}</Button>
+      <Button v-if="configured" @press="isErasing = true">{{ tr`Remove data source` }}</Button>
+      <Button :busy="check.busy.value" @press="validate() && check.run()">{{ tr`Check` }}</Button>
       <ConfirmDialog
         v-model:open="isErasing"
-        :title="t('prometheus.remove')"
-        :description="t('resources.erase.text')"
-        :confirm="t('prometheus.remove')"
+        :title="tr`Remove data source`"
+        :description="tr`Quorate cannot restore the secret. You would have to enter it again.`"
+        :confirm="tr`Remove data source`"
         @confirm="run(remove)"
       />
     </template>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Sets or removes the host access of a member. */
 import { computed, reactive, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { serviceArguments, type Service, type ServiceField } from '#contract/operation-settings'
 import { RECEIVER_LIMITS } from '#contract/receivers'
 import { diff } from '#core/base'
@@ -9,7 +8,10 @@ import FormDialog from '../../components/editing/FormDialog.vue'
 import { useClusters, useConsole, useRequest } from '../../composables'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import CommandLine from '../../components/shards/CommandLine.vue'
+import { SERVICE_FIELD_LABELS } from '../../composables/labels/operations'
 import { Button, Field, Notice, TextInput } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { SERVICE_HINTS } from './labels'
 import MemberFacts from './MemberFacts.vue'
 
 const props = defineProps<{
@@ -28,7 +30,6 @@ const OPTIONAL = [
   'runAs',
   'sshConfig',
 ] as const
-const { t } = useI18n()
 const client = useConsole()
 const { store } = useOperationSettings(props.clusterId)
 const { run: readFacts, value: reports } = useRequest(() =>
@@ -71,9 +72,13 @@ async function set(service: Service | null) {
 <template>
   <FormDialog
     :width-px="600"
-    :title="t('operations.services.title', { name: member.name })"
-    :description="t(isInContainer ? 'operations.services.inContainer' : 'operations.services.text')"
-    :action="t('operations.services.approve')"
+    :title="tr`Host access for ${member.name}`"
+    :description="
+      isInContainer
+        ? tr`Quorate stops and starts this member’s container itself. All paths are those inside the container.`
+        : tr`Quorate reads metrics and logs as the SSH user. The commands run only when you apply a plan that lists them.`
+    "
+    :action="tr`Approve and save`"
     :disabled="!isComplete"
     :send="() => set(entered)"
     @close="emit('close')"
@@ -83,33 +88,35 @@ async function set(service: Service | null) {
       v-for="name of isInContainer ? [] : MAIN"
       :key="name"
       :required="name === 'host'"
-      :label="t(`operations.services.${name}`)"
-      :hint="t(`operations.services.hints.${name}`)"
+      :label="labelIn(SERVICE_FIELD_LABELS, name)"
+      :hint="labelIn(SERVICE_HINTS, name)"
       ><TextInput v-model="form[name]" mono
     /></Field>
-    <Field :label="t('operations.services.logFiles')" :hint="t('operations.services.hints.logFiles')"
+    <Field :label="tr`Log files`" :hint="tr`One path per line.`"
       ><TextInput v-model="form.logFiles" mono :rows="2"
     /></Field>
     <details class="q-fold" :open="hasOptional">
-      <summary>{{ t('operations.services.more') }}</summary>
+      <summary>{{ tr`More settings` }}</summary>
       <div class="q-stack">
-        <p class="faint">{{ t('operations.services.moreHint') }}</p>
-        <Field v-for="name of OPTIONAL.filter(applies)" :key="name" :label="t(`operations.services.${name}`)"
+        <p class="faint">{{ tr`Most members need none of these. The plan tells you if one is needed.` }}</p>
+        <Field v-for="name of OPTIONAL.filter(applies)" :key="name" :label="labelIn(SERVICE_FIELD_LABELS, name)"
           ><TextInput v-model="form[name]" mono
         /></Field>
       </div>
     </details>
-    <Notice v-if="isStale" severity="warning" :title="t('failures.stale.text')">{{ t('failures.stale.hint') }}</Notice>
+    <Notice v-if="isStale" severity="warning" :title="tr`The item has changed since it was read.`">{{
+      tr`Reload the item, and repeat the change.`
+    }}</Notice>
     <template #failure="{ failure }">
       <template v-if="failure.code === 'not-approved'">
-        <Notice severity="warning" :title="t('operations.services.notApproved')">{{
-          t('operations.services.inTerminal')
+        <Notice severity="warning" :title="tr`The commands were not saved.`">{{
+          tr`Approve the commands in the desktop app’s system dialog, or by running this command in a terminal.`
         }}</Notice>
         <CommandLine :words="['cluster', 'service', clusterName, member.id, ...serviceArguments(entered).flat()]" />
       </template>
     </template>
     <template #buttons="{ run }">
-      <Button v-if="service" @press="run(() => set(null))">{{ t('operations.remove') }}</Button>
+      <Button v-if="service" @press="run(() => set(null))">{{ tr`Remove` }}</Button>
     </template>
   </FormDialog>
 </template>

@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
@@ -12,8 +13,8 @@ export default {
     {
       name: 'cluster-settings',
       path: 'settings',
-      tabLabel: 'settings.title',
-      label: () => 'navigation.pages.settings',
+      tabLabel: t`Settings`,
+      label: t`General`,
       order: 80,
       component: () => import('./Page.vue'),
     },

@@ -4,17 +4,17 @@
  * table.
  */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ConflictView, VersionView } from '#contract/conflicts'
 import { useDerivation, useFormat, useIncidents, useMessageFormatter, useTime } from '../../composables'
 import { Badge, Button, Panel } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { CONFLICT_COLUMN_LABELS } from './labels'
 import { valueText, resolutionText } from './model'
 
 const props = defineProps<{ clusterId: string; conflict: ConflictView; versions: readonly VersionView[] }>()
 const COLUMNS = ['version', 'value', 'written', 'member', 'client', 'stamp'] as const
 /** The fraction of a lane used for writes; their labels need the rest. */
 const LANE = { from: 0.08, width: 0.68 } as const
-const { t } = useI18n()
 const formatMessage = useMessageFormatter()
 const format = useFormat()
 const time = useTime()
@@ -26,7 +26,7 @@ const rows = computed(() => {
   return [...props.versions, ...(outcome === 'joined' && winner ? [winner] : [])].map((each, at) => ({
     ...each,
     number: at + 1,
-    text: valueText(each, t),
+    text: valueText(each),
     isWinner: each.id === winner?.id,
   }))
 })
@@ -56,10 +56,8 @@ const networkIncident = computed(() =>
 </script>
 
 <template>
-  <Panel class="story" :heading="conflict.key" :note="t('conflicts.storyNote')">
-    <template #tools
-      ><Button size="s" @press="time.goTo(conflict.sinceMs)">{{ t('conflicts.moment') }}</Button></template
-    >
+  <Panel class="story" :heading="conflict.key" :note="tr`who wrote what, by each member’s clock`">
+    <template #tools><Button size="s" @press="time.goTo(conflict.sinceMs)">{{ tr`Go to this time` }}</Button></template>
     <div class="drawing">
       <p v-if="networkIncident" class="why">
         {{ format.when(networkIncident.sinceMs) }}
@@ -75,7 +73,7 @@ const networkIncident = computed(() =>
           }"
         />
         <span class="met" :style="{ left: placeOf(conflict.sinceMs) }">{{
-          t('conflicts.met', { at: format.clock(conflict.sinceMs) })
+          tr`detected at ${format.clock(conflict.sinceMs)}`
         }}</span>
         <div v-for="lane of lanes" :key="lane" class="lane">
           <b class="name">{{ lane }}</b>
@@ -91,22 +89,26 @@ const networkIncident = computed(() =>
   </Panel>
   <Panel
     class="versions"
-    :heading="t(conflict.winner ? 'conflicts.whyWon' : 'conflicts.whyOpen')"
-    :note="conflict.winner ? resolutionText(conflict, t, format.span) : t('conflicts.whyOpenNote')"
+    :heading="conflict.winner ? tr`What won, and why` : tr`Why no value wins`"
+    :note="
+      conflict.winner
+        ? resolutionText(conflict, format.span)
+        : tr`these writes are concurrent, and this cluster keeps siblings`
+    "
     flush
   >
-    <div class="scrolls" tabindex="0" role="group" :aria-label="t('conflicts.columns.version')">
+    <div class="scrolls" tabindex="0" role="group" :aria-label="tr`Version`">
       <table>
         <thead>
           <tr>
-            <th v-for="column of COLUMNS" :key="column" scope="col">{{ t(`conflicts.columns.${column}`) }}</th>
+            <th v-for="column of COLUMNS" :key="column" scope="col">{{ labelIn(CONFLICT_COLUMN_LABELS, column) }}</th>
           </tr>
         </thead>
         <tbody>
           <tr v-for="row of rows" :key="row.id">
             <th scope="row">
               <span class="number" :title="row.id">{{ row.number }}</span> <Badge v-if="row.isWinner" tone="ok">{{
-                t('conflicts.kept')
+                tr`kept`
               }}</Badge>
             </th>
             <td class="value" :class="row.value?.bytes ? 'mono' : 'faint'">

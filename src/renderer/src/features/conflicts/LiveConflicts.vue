@@ -1,18 +1,18 @@
 <script setup lang="ts">
 /** Lists the conflicts that the members currently report, starting with those that need manual resolution. */
 import { computed, nextTick, ref, shallowRef, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { CircleCheck, TriangleAlert } from 'lucide-vue-next'
 import { CONFLICT_LIMITS, type ConflictView } from '#contract/conflicts'
 import { useConsole, useFailureFormatter, useFormat, useKeys, useTime } from '../../composables'
 import { EmptyState, FailureNotice, LoadingState, Notice, TextInput } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
 import ConflictTimeline from './ConflictTimeline.vue'
+import { CONFLICT_SECTION_LABELS } from './labels'
 import MergeForm from './MergeForm.vue'
 import { inStableOrder, resolutionText } from './model'
 import { usePolled } from './usePolled'
 
 const props = defineProps<{ clusterId: string }>()
-const { t } = useI18n()
 const client = useConsole()
 const describeFailure = useFailureFormatter()
 const format = useFormat()
@@ -52,13 +52,13 @@ async function moveSelection(by: number): Promise<void> {
   rows.value?.querySelector<HTMLElement>('[aria-current="true"]')?.focus()
 }
 useKeys(
-  () => t('shell.tabs.conflicts'),
+  () => tr`Conflicts`,
   () =>
     time.isLive
       ? [
-          { keys: 'J', text: t('conflicts.keys.next'), run: () => void moveSelection(1) },
-          { keys: 'K', text: t('conflicts.keys.previous'), run: () => void moveSelection(-1) },
-          { keys: '/', text: t('conflicts.filter'), run: () => filter.value?.focus() },
+          { keys: 'J', text: tr`Next conflict`, run: () => void moveSelection(1) },
+          { keys: 'K', text: tr`Previous conflict`, run: () => void moveSelection(-1) },
+          { keys: '/', text: tr`Key prefix`, run: () => filter.value?.focus() },
         ]
       : [],
 )
@@ -69,17 +69,17 @@ useKeys(
     <FailureNotice
       v-if="failure"
       :words="describeFailure(failure)"
-      :title="t(list ? 'conflicts.stale' : 'conflicts.unavailable')"
+      :title="list ? tr`The data shown may be stale` : tr`Could not load conflicts`"
     />
     <Notice v-else-if="list?.unheard.length" severity="warning">{{
-      t('conflicts.unheard', { names: list.unheard.join(', ') })
+      tr`No response from ${list.unheard.join(', ')}: there may be other conflicts.`
     }}</Notice>
     <LoadingState v-if="!list && !failure" />
     <div v-else-if="list" class="columns">
       <section
         ref="rows"
         class="list"
-        :aria-label="t('shell.tabs.conflicts')"
+        :aria-label="tr`Conflicts`"
         @keydown.down.prevent="moveSelection(1)"
         @keydown.up.prevent="moveSelection(-1)"
       >
@@ -88,13 +88,13 @@ useKeys(
             ref="filter"
             v-model="prefix"
             type="search"
-            :label="t('conflicts.filter')"
-            :placeholder="t('conflicts.filter')"
+            :label="tr`Key prefix`"
+            :placeholder="tr`Key prefix`"
             :maxlength="CONFLICT_LIMITS.keyCharactersMax"
           />
         </p>
         <template v-for="section of sections" :key="section.id">
-          <h2>{{ t(`conflicts.${section.id}`) }} <span>{{ section.rows.length }}</span></h2>
+          <h2>{{ labelIn(CONFLICT_SECTION_LABELS, section.id) }} <span>{{ section.rows.length }}</span></h2>
           <button
             v-for="row of section.rows"
             :key="row.key"
@@ -106,11 +106,11 @@ useKeys(
           >
             <component :is="section.id === 'open' ? TriangleAlert : CircleCheck" :size="14" aria-hidden="true" />
             <b>{{ row.key }}</b> <time>{{ format.when(row.sinceMs) }}</time> <small>{{
-              resolutionText(row, t, format.span)
+              resolutionText(row, format.span)
             }}</small>
           </button>
         </template>
-        <p v-if="list.more" class="faint">{{ t('conflicts.more') }}</p>
+        <p v-if="list.more" class="faint">{{ tr`More conflicts exist. Enter a key prefix to find them.` }}</p>
       </section>
       <div v-if="selected" :key="selected.key" class="detail">
         <MergeForm v-if="selected.outcome === 'open'" :cluster-id="clusterId" :conflict="selected" @merged="refresh" />
@@ -123,8 +123,8 @@ useKeys(
       </div>
       <EmptyState
         v-else
-        :title="t(prefix === '' ? 'conflicts.none' : 'conflicts.noneSuch')"
-        :text="t('conflicts.noneHint')"
+        :title="prefix === '' ? tr`No conflicts` : tr`No conflicts match this prefix`"
+        :text="tr`A conflict arises from two concurrent writes to the same key. Counters and sets never conflict.`"
       />
     </div>
   </div>

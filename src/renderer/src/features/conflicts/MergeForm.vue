@@ -4,11 +4,11 @@
  * response.
  */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { CONFLICT_LIMITS, type ConflictView, type VersionView } from '#contract/conflicts'
 import { useAccess, useConsole, useFailureFormatter, useKeys, useTime, useToasts } from '../../composables'
 import { useRequest } from '../../composables/connection/useRequest'
 import { Button, FailureNotice, KeyHint, Notice, Panel, TextInput } from '../../ui'
+import { tr } from '../../ui/i18n'
 import ConflictTimeline from './ConflictTimeline.vue'
 import { inStableOrder } from './model'
 import { usePolled } from './usePolled'
@@ -17,7 +17,6 @@ const props = defineProps<{ clusterId: string; conflict: ConflictView }>()
 const emit = defineEmits<{ merged: [] }>()
 const NEW = 'new'
 const access = useAccess()
-const { t } = useI18n()
 const client = useConsole()
 const describeFailure = useFailureFormatter()
 const time = useTime()
@@ -75,7 +74,7 @@ const {
 async function write(): Promise<void> {
   if (!isReady.value || busy.value || (await run())?.ok !== true) return
   choice.value = null
-  toasts.show(t('conflicts.written', { key: props.conflict.key }))
+  toasts.show(tr`The versions of ${props.conflict.key} were merged`)
   emit('merged')
   await refresh()
 }
@@ -87,7 +86,7 @@ async function edit(): Promise<void> {
   editor.value?.focus()
 }
 useKeys(
-  () => t('conflicts.merge'),
+  () => tr`Merge into one value`,
   () =>
     time.isLive
       ? [
@@ -95,11 +94,11 @@ useKeys(
             .slice(0, 9)
             .map(({ id }, at) => ({
               keys: String(at + 1),
-              text: t('conflicts.keep', { number: at + 1 }),
+              text: tr`Keep version ${at + 1}`,
               run: () => (choice.value = id),
             })),
-          { keys: 'E', text: t('conflicts.newValue'), run: () => void edit() },
-          { keys: 'Mod+Enter', text: t('conflicts.write'), everywhere: true, run: () => void write() },
+          { keys: 'E', text: tr`Write a new value`, run: () => void edit() },
+          { keys: 'Mod+Enter', text: tr`Merge`, everywhere: true, run: () => void write() },
         ]
       : [],
 )
@@ -107,15 +106,17 @@ useKeys(
 
 <template>
   <ConflictTimeline :cluster-id="clusterId" :conflict="conflict" :versions="versions" />
-  <Panel class="merge" :heading="t('conflicts.merge')" :note="t('conflicts.mergeNote')">
+  <Panel
+    class="merge"
+    :heading="tr`Merge into one value`"
+    :note="tr`replaces only the versions above; any other version remains a sibling`"
+  >
     <form @submit.prevent="write">
-      <div class="line" role="radiogroup" :aria-label="t('conflicts.merge')">
+      <div class="line" role="radiogroup" :aria-label="tr`Merge into one value`">
         <label v-for="({ id }, at) of versions" :key="id"
-          ><input v-model="choice" type="radio" name="choice" :value="id" />{{
-            t('conflicts.keep', { number: at + 1 })
-          }}</label
+          ><input v-model="choice" type="radio" name="choice" :value="id" />{{ tr`Keep version ${at + 1}` }}</label
         >
-        <label><input v-model="choice" type="radio" name="choice" :value="NEW" />{{ t('conflicts.newValue') }}</label>
+        <label><input v-model="choice" type="radio" name="choice" :value="NEW" />{{ tr`Write a new value` }}</label>
       </div>
       <TextInput
         v-if="choice === NEW"
@@ -123,25 +124,35 @@ useKeys(
         v-model="text"
         mono
         :rows="3"
-        :label="t('conflicts.columns.value')"
+        :label="tr`Value`"
         :maxlength="CONFLICT_LIMITS.valueBytesMax"
       />
       <Notice v-if="hasNewVersion" severity="warning"
-        >{{ t('conflicts.news')
+        >{{ tr`A new version arrived and was added above. Merging will replace it too.`
         }}<template #actions
-          ><Button size="s" @press="hasNewVersion = false">{{ t('conflicts.seen') }}</Button></template
+          ><Button size="s" @press="hasNewVersion = false">{{ tr`Got it` }}</Button></template
         ></Notice
       >
-      <Notice v-if="siblings?.more">{{ t('conflicts.moreSiblings') }}</Notice>
-      <FailureNotice v-if="readFailure" :words="describeFailure(readFailure)" :title="t('conflicts.stale')" />
-      <FailureNotice v-if="writeFailure" :words="describeFailure(writeFailure)" :title="t('conflicts.unconfirmed')" />
+      <Notice v-if="siblings?.more">{{
+        tr`More siblings exist but are too large to show here. They are retained and can be merged next.`
+      }}</Notice>
+      <FailureNotice
+        v-if="readFailure"
+        :words="describeFailure(readFailure)"
+        :title="tr`The data shown may be stale`"
+      />
+      <FailureNotice
+        v-if="writeFailure"
+        :words="describeFailure(writeFailure)"
+        :title="tr`The merge was not acknowledged`"
+      />
       <div class="line">
         <Button
           variant="primary"
           type="submit"
           :busy="busy"
           :disabled="!isReady || !access.can('operate', clusterId)"
-          >{{ t('conflicts.write') }}</Button><KeyHint keys="Mod+Enter" />
+          >{{ tr`Merge` }}</Button><KeyHint keys="Mod+Enter" />
       </div>
     </form>
   </Panel>

@@ -1,13 +1,12 @@
 <script setup lang="ts">
 /** Lists the keys that had siblings at a past moment, as reported by each member. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { unknown } from '#core/observation'
 import { useClusterMoment, useDerivation } from '../../composables'
 import { DataTable, FormattedNumber, Panel, type Column } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ clusterId: string }>()
-const { t } = useI18n()
 const { moment } = useClusterMoment(() => props.clusterId)
 const derivation = useDerivation(() => props.clusterId)
 const rows = computed(() =>
@@ -20,16 +19,20 @@ const rows = computed(() =>
   })),
 )
 const columns = computed((): Column<(typeof rows.value)[number]>[] => [
-  { id: 'who', text: t('consensus.matrix.who'), isHeader: true, value: (row) => row.name },
-  { id: 'open', text: t('leaderless.open') },
-  { id: 'which', text: t('conflicts.which'), mono: true },
-  { id: 'settled', text: t('leaderless.settled') },
+  { id: 'who', text: tr`Reported by`, isHeader: true, value: (row) => row.name },
+  { id: 'open', text: tr`Keys with siblings` },
+  { id: 'which', text: tr`Keys (versions)`, mono: true },
+  { id: 'settled', text: tr`Auto-resolved since start` },
 ])
 </script>
 
 <template>
-  <Panel :heading="t('conflicts.then')" :note="t('conflicts.thenNote')" flush>
-    <DataTable :label="t('conflicts.then')" :rows="rows" :columns="columns" :row-key="(row) => row.id">
+  <Panel
+    :heading="tr`Conflicts at the selected time`"
+    :note="tr`Past values are not recorded. Return to the live view to see and merge the values.`"
+    flush
+  >
+    <DataTable :label="tr`Conflicts at the selected time`" :rows="rows" :columns="columns" :row-key="(row) => row.id">
       <template #cell-open="{ row }">
         <FormattedNumber :value="row.said?.open ?? unknown('unreachable')" />
       </template>

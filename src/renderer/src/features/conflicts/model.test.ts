@@ -20,8 +20,7 @@ test('a winner that was written earlier by the clocks is not called the later on
   const why = (winner: VersionView): string =>
     resolutionText(
       { key: 'k', outcome: 'later-stamp', sinceMs: 40, versions: [first, third], winner, nodeIds: [] },
-      (key, { span }) => `${key} ${span}`,
       String,
     )
-  expect([third, first].map(why)).toEqual(['conflicts.verdicts.later-stamp 20', 'conflicts.verdicts.against-clocks 20'])
+  expect([third, first].map(why)).toEqual([expect.stringContaining('20 later'), expect.stringContaining('20 earlier')])
 })

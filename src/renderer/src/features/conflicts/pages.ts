@@ -1,9 +1,11 @@
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
   clusterPages: [
     {
       name: 'conflicts',
+      label: t`Conflicts`,
       tab: 'replication',
       order: 42,
       component: () => import('./Page.vue'),

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Leadership history, each member's view of the cluster, and log positions at the selected time. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
+import { epochLabels } from '#contract/field-labels'
 import { leaderOf, NO_LEADER, type Disagreement } from '#core/observe'
 import { useClusterMoment, useDerivation, useFailureFormatter, useMessageFormatter, useTime } from '../../composables'
 import { useMarks } from '../../composables/charts/useMarks'
@@ -13,11 +13,13 @@ import PositionBars from '../../components/consensus/PositionBars.vue'
 import { countElections, lanesOf, countLeaderChanges } from '../../composables/consensus/lanes'
 import { positionScale, type Scope } from '../../composables/consensus/positions'
 import { useTimeline } from '../../composables/consensus/useTimeline'
+import { PLACE_LABELS } from '../../composables/labels/members'
 import { useTerms } from '../../composables/state/useTerms'
+import { labelIn, locale, tr } from '../../ui/i18n'
 import Convergence from './Convergence.vue'
+import { consensusViewLabels } from './labels'
 
 const props = defineProps<{ clusterId: string }>()
-const { t, locale } = useI18n()
 const describeFailure = useFailureFormatter()
 const time = useTime()
 const terms = useTerms(() => props.clusterId)
@@ -53,7 +55,7 @@ const route = computed(() => derivation.value?.configuration?.route)
 const hasPrimary = computed(() => derivation.value?.rule === 'primary')
 /** Names a kind of span by the role that the members reported in it, in the engine's terms. */
 function legendOf(kind: 'leading' | 'following'): string {
-  if (route.value) return t(`route.${route.value}.roles.${kind}`)
+  if (route.value) return labelIn(PLACE_LABELS[route.value], kind)
   const roles = LEGEND_ROLES[kind]
   const reported = roles.find((role) => lanes.value.some(({ spans }) => spans.some((span) => span.role === role)))
   return terms.role(reported ?? roles[hasPrimary.value ? 1 : 0]).toLowerCase()
@@ -63,15 +65,29 @@ const changes = computed(() => (route.value ? countLeaderChanges : countElection
 const leaderless = computed(() => derivation.value?.store)
 const configurationGroup = computed(() => derivation.value?.configuration?.group)
 const isLeaderless = computed(() => leaderless.value !== undefined || derivation.value?.rule === 'last-view')
-const changeCountKey = computed(() =>
-  route.value || hasPrimary.value ? `route.${route.value ?? 'star'}.changes` : 'consensus.timeline.elections',
-)
+function changesText(count: number): string {
+  if (route.value === 'line')
+    return count === 0
+      ? tr`No head change in this time range`
+      : count === 1
+        ? tr`The head changed once in this time range`
+        : tr`The head changed ${count} times in this time range`
+  if (route.value || hasPrimary.value)
+    return count === 0
+      ? tr`No primary change in this time range`
+      : count === 1
+        ? tr`The primary changed once in this time range`
+        : tr`The primary changed ${count} times in this time range`
+  return count === 0
+    ? tr`No election in this time range`
+    : count === 1
+      ? tr`1 election in this time range`
+      : tr`${count} elections in this time range`
+}
 const timelineNote = computed(() => {
-  if (isLeaderless.value) return t('leaderless.none')
+  if (isLeaderless.value) return tr`This cluster is leaderless.`
   if (recorded.failure.value || isPartial.value) return ''
-  return recorded.pending.value || !derivation.value
-    ? t('page.loading')
-    : t(changeCountKey.value, { count: changes.value }, changes.value)
+  return recorded.pending.value || !derivation.value ? tr`Loading…` : changesText(changes.value)
 })
 
 const scope = ref<Scope>('tail')
@@ -83,22 +99,20 @@ const epochKind = computed(() =>
 )
 /** In the engine's term, as in the column above it. */
 const epochText = (value = ''): string =>
-  `${(epochKind.value ? t(`drawing.epochs.${epochKind.value}`, { value: '' }) : t('consensus.matrix.columns.fence')).trim().toLowerCase()} ${value}`.trim()
+  `${(epochKind.value ? labelIn(epochLabels(''), epochKind.value) : tr`Epoch`).trim().toLowerCase()} ${value}`.trim()
 
 function disagreementText({ about, views }: Disagreement): string {
   const phrases = views.map(({ value, nodeIds }) => {
     const key = about === 'fence' || about === 'members' ? about : value === NO_LEADER ? 'noLeader' : 'leader'
     const shown = about === 'fence' ? epochText(value) : value
-    return t(
-      `consensus.views.${key}`,
-      { members: listOf(nodeIds), value: shown, role: legendOf('leading') },
-      nodeIds.length,
+    return labelIn(
+      consensusViewLabels({ members: listOf(nodeIds), value: shown, role: legendOf('leading'), count: nodeIds.length }),
+      key,
     )
   })
-  return t(`consensus.views.${about === 'leaders-in-one-reign' ? 'twoLeaders' : 'sentence'}`, {
-    epoch: epochText(),
-    views: phrases.join(t('consensus.views.separator')),
-  })
+  return about === 'leaders-in-one-reign'
+    ? tr`Two leaders in one ${epochText()}: ${phrases.join(tr`; `)}.`
+    : tr`${phrases.join(tr`; `)}.`
 }
 const nowMs = computed(() => derivation.value?.atMs ?? time.atMs)
 const stateText = computed(() => (derivation.value ? formatMessage(derivation.value.sentence) : ''))
@@ -109,19 +123,17 @@ const stateText = computed(() => (derivation.value ? formatMessage(derivation.va
     <FailureNotice
       v-if="status === 'unavailable'"
       :words="failure && describeFailure(failure)"
-      :title="t('page.momentUnavailable')"
+      :title="tr`No data can be shown for this time`"
     />
     <Panel
       :heading="
-        t(
-          leaderless
-            ? 'leaderless.timeline'
-            : route
-              ? 'route.timeline'
-              : hasPrimary
-                ? 'consensus.timeline.roles'
-                : 'consensus.timeline.heading',
-        )
+        leaderless
+          ? tr`Availability by member`
+          : route
+            ? tr`Configurations over time`
+            : hasPrimary
+              ? tr`Roles over time`
+              : tr`Epoch timeline`
       "
       :note="timelineNote"
     >
@@ -129,20 +141,18 @@ const stateText = computed(() => (derivation.value ? formatMessage(derivation.va
         <ul class="key" aria-hidden="true">
           <li v-if="!isLeaderless"><i class="lead" />{{ legendOf('leading') }}</li>
           <li v-if="!isLeaderless"><i class="follow" />{{ legendOf('following') }}</li>
-          <li v-if="!isLeaderless && !hasPrimary && !configurationGroup">
-            <i class="stand" />{{ t('consensus.kinds.candidate') }}
-          </li>
-          <li v-if="hasStops"><i class="stopped" />{{ t('consensus.kinds.stopped') }}</li>
-          <li><i class="gone" />{{ t('consensus.kinds.unreachable') }}</li>
+          <li v-if="!isLeaderless && !hasPrimary && !configurationGroup"><i class="stand" />{{ tr`candidate` }}</li>
+          <li v-if="hasStops"><i class="stopped" />{{ tr`stopped` }}</li>
+          <li><i class="gone" />{{ tr`unreachable` }}</li>
         </ul>
-        <small v-if="isPartial">{{ t('navigation.oneHour') }}</small>
+        <small v-if="isPartial">{{ tr`Roles are drawn for one hour. Zoom in for others.` }}</small>
       </template>
       <FailureNotice
         v-if="recorded.failure.value"
         :words="describeFailure(recorded.failure.value)"
-        :title="t('consensus.timeline.unavailable')"
+        :title="tr`Could not load the history for this time range`"
       >
-        <template #actions><Button size="s" @press="recorded.retry">{{ t('page.retry') }}</Button></template>
+        <template #actions><Button size="s" @press="recorded.retry">{{ tr`Try again` }}</Button></template>
       </FailureNotice>
       <LoadingState v-else-if="!recorded.timeline.value || (!derivation && status === 'loading')" :rows="3" />
       <EpochTimelineView
@@ -157,12 +167,12 @@ const stateText = computed(() => (derivation.value ? formatMessage(derivation.va
         @seek="time.goTo"
       />
     </Panel>
-    <Panel :heading="t('consensus.matrix.heading')" :note="t('consensus.matrix.note')" flush>
+    <Panel :heading="tr`Disagreement matrix`" :note="tr`Each row is one member’s own report`" flush>
       <LoadingState v-if="!derivation && status === 'loading'" :rows="3" />
       <EmptyState
         v-else-if="!derivation || derivation.matrix.rows.length === 0"
-        :title="t('page.nothingHeard')"
-        :text="t('page.nothingHeardHint')"
+        :title="tr`No member has responded yet`"
+        :text="tr`Members appear here as soon as one of them responds.`"
       />
       <template v-else>
         <MatrixTable
@@ -176,7 +186,9 @@ const stateText = computed(() => (derivation.value ? formatMessage(derivation.va
         />
         <p class="verdict" :class="{ differs: derivation.disagreements.length > 0 }">
           <template v-if="derivation.disagreements.length === 0">{{
-            derivation.margin.answering < 2 ? t('consensus.matrix.alone') : t('consensus.matrix.agree')
+            derivation.margin.answering < 2
+              ? tr`Fewer than two members are responding: nothing to compare.`
+              : tr`All responding members agree.`
           }}</template>
           <template v-for="one of derivation.disagreements" v-else :key="one.about">
             {{ disagreementText(one) }}<br />
@@ -186,30 +198,28 @@ const stateText = computed(() => (derivation.value ? formatMessage(derivation.va
     </Panel>
     <Panel
       v-if="configurationGroup"
-      :heading="t('route.belongs.configuration-group')"
-      :note="t('route.belongs.votes', { ...configurationGroup.margin })"
+      :heading="tr`Configuration group`"
+      :note="
+        tr`Raft: ${configurationGroup.margin.needed} of ${configurationGroup.margin.voters} must agree on membership`
+      "
       flush
     >
       <MatrixTable :matrix="configurationGroup.matrix" :now-ms="nowMs" :no-leader="NO_LEADER" fence-kind="raft-term" />
     </Panel>
     <Convergence v-if="leaderless" :store="leaderless" :members="members" :observations="moment?.observations ?? []" />
-    <Panel
-      v-else
-      :heading="t('consensus.positions.heading')"
-      :note="scale ? t('consensus.positions.note', { lineage: scale.lineage }) : ''"
-    >
+    <Panel v-else :heading="tr`Log positions`" :note="scale ? tr`Log ${scale.lineage}` : ''">
       <template #tools
         ><Segmented
           v-model="scope"
-          :label="t('consensus.positions.scope')"
+          :label="tr`Scale`"
           :options="[
-            { value: 'tail', text: t('consensus.positions.tail') },
-            { value: 'whole', text: t('consensus.positions.whole') },
+            { value: 'tail', text: tr`Log tail` },
+            { value: 'whole', text: tr`Whole log` },
           ]"
       /></template>
       <LoadingState v-if="!moment && status === 'loading'" :rows="3" />
       <PositionBars v-else-if="scale" :has-primary="hasPrimary" :scale="scale" :nodes="derivation?.topology.nodes" />
-      <EmptyState v-else :title="t('consensus.positions.none')" :text="stateText" />
+      <EmptyState v-else :title="tr`No member reports its log positions`" :text="stateText" />
     </Panel>
   </div>
 </template>

@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import { watcherIdsOf } from '#core/observe/member-condition'
 import type { ClusterContext, FeaturePages } from '../../composables'
 
@@ -11,7 +12,7 @@ export default {
       name: 'consensus',
       isRecorded: true,
       tab: (cluster) => (elects(cluster) ? 'consensus' : 'replication'),
-      label: (cluster) => (elects(cluster) ? undefined : 'shell.tabs.roles'),
+      label: (cluster) => (elects(cluster) ? t.context('shell')`Consensus` : t`Role history`),
       order: 45,
       component: () => import('./Page.vue'),
       isGroupScoped: true,

@@ -1,54 +1,50 @@
 <script setup lang="ts">
 /** One consumer group: its problem, and its worst partitions. */
-import { useI18n } from 'vue-i18n'
 import type { ConsumerGroupRow } from '#core/observe'
 import { useFormat, useMessageFormatter } from '../../composables'
 import { Notice } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { GROUP_DETAIL_LABELS } from './labels'
 
 defineProps<{ clusterId: string; group: ConsumerGroupRow | undefined }>()
-const { t } = useI18n()
 const [format, formatMessage] = [useFormat(), useMessageFormatter()]
 const amount = (value: bigint | number | null): string => (value === null ? '–' : format.value.number(value))
 </script>
 
 <template>
-  <p v-if="!group">{{ t('consumers.gone') }}</p>
+  <p v-if="!group">{{ tr`This group is not listed at the selected time.` }}</p>
   <div v-else class="detail">
     <template v-if="group.issue">
       <Notice severity="warning">{{ formatMessage(group.issue.sentence) }}</Notice>
       <div v-for="part of ['cause', 'advice'] as const" :key="part">
-        <h3>{{ t(`groups.detail.${part}`) }}</h3>
+        <h3>{{ labelIn(GROUP_DETAIL_LABELS, part) }}</h3>
         <p>{{ formatMessage({ key: group.issue[part], parameters: {} }) }}</p>
       </div>
     </template>
     <p class="faint">
       {{
-        t('consumers.source', {
-          coordinator: group.coordinator,
-          protocol: group.protocol,
-          when: format.clock(group.atMs),
-        })
+        tr`Reported by the group’s coordinator, ${group.coordinator}, at ${format.clock(group.atMs)}. Protocol: ${group.protocol}.`
       }}
     </p>
     <section v-for="{ id, lag, committed, end, consumer, stillForMs } of group.partitions" :key="id">
       <RouterLink :to="{ name: 'groups', params: { clusterId }, query: { group: id } }">{{ id }}</RouterLink>
       <dl>
-        <dt>{{ t('consumers.columns.lag') }}</dt>
+        <dt>{{ tr`Lag (records)` }}</dt>
         <dd>{{ amount(lag) }}</dd>
         <template v-if="stillForMs > 0">
-          <dt>{{ t('consumers.columns.still') }}</dt>
+          <dt>{{ tr`No commit for` }}</dt>
           <dd>{{ format.duration(stillForMs) }}</dd>
         </template>
-        <dt>{{ t('consumers.committed') }}</dt>
+        <dt>{{ tr`Committed offset` }}</dt>
         <dd>{{ amount(committed) }}</dd>
-        <dt>{{ t('consumers.end') }}</dt>
+        <dt>{{ tr`End offset` }}</dt>
         <dd>{{ amount(end) }}</dd>
-        <dt>{{ t('consumers.consumer') }}</dt>
+        <dt>{{ tr`Consumer` }}</dt>
         <dd>{{ consumer ?? '–' }}</dd>
       </dl>
     </section>
     <p v-if="group.partitionCount > group.partitions.length" class="faint">
-      {{ t('consumers.more', { n: amount(group.partitionCount - group.partitions.length) }) }}
+      {{ tr`${amount(group.partitionCount - group.partitions.length)} more are not shown.` }}
     </p>
   </div>
 </template>

@@ -1,9 +1,11 @@
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
   clusterPages: [
     {
       name: 'consumers',
+      label: t`Consumer groups`,
       isRecorded: true,
       tab: 'replication',
       order: 42,

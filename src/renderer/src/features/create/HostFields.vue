@@ -4,12 +4,13 @@
  * each host.
  */
 import { computed, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { CircleCheck, CircleDashed, CircleX, MessageCircleQuestion, Plus, X } from 'lucide-vue-next'
 import { PORT_MAX, PORT_MIN } from '#contract/fields'
 import { textOf } from '#core/base'
-import { useTranslation, useConsole, useHosts, useRequest } from '../../composables'
+import { useConsole, useHosts, useRequest } from '../../composables'
+import { HOST_STATE_LABELS } from '../../composables/labels/hosts'
 import { Button, Field, IconButton, Spinner, TextInput } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
 import { colocatedVoterCount, membersAt, withHosts, type ChosenHost } from './hosts'
 
 const props = defineProps<{
@@ -33,8 +34,6 @@ const ICONS = {
   ready: CircleCheck,
   failed: CircleX,
 } as const
-const { t } = useI18n()
-const translate = useTranslation()
 const client = useConsole()
 const hosts = useHosts()
 const typed = ref('')
@@ -68,12 +67,12 @@ defineExpose({ take })
     <template v-if="!busy">
       <!-- Enter adds the host; it does not start the cluster. -->
       <div class="entry" @keydown.enter.prevent="take()">
-        <Field :label="t('hosts.form.hosts')" :hint="t('hosts.form.hint')" :error="error"
+        <Field :label="tr`Hosts`" :hint="tr`SSH host names or aliases, separated by commas.`" :error="error"
           ><TextInput v-model="typed" mono placeholder="db1, admin@10.0.0.5" :maxlength="1024"
         /></Field>
-        <Button class="add" :disabled="typed.trim() === ''" @press="take()">{{ t('hosts.form.add') }}</Button>
+        <Button class="add" :disabled="typed.trim() === ''" @press="take()">{{ tr`Add` }}</Button>
       </div>
-      <div v-if="suggestions.length" class="known" role="group" :aria-label="t('hosts.form.known')">
+      <div v-if="suggestions.length" class="known" role="group" :aria-label="tr`From your SSH configuration`">
         <Button
           v-for="{ name, address } of suggestions.slice(0, SUGGESTIONS_MAX)"
           :key="name"
@@ -83,28 +82,30 @@ defineExpose({ take })
           ><template #icon><Plus :size="12" aria-hidden="true" /></template>{{ name }}</Button
         >
         <span v-if="suggestions.length > SUGGESTIONS_MAX" class="faint">{{
-          t('hosts.form.others', { n: suggestions.length - SUGGESTIONS_MAX }, suggestions.length - SUGGESTIONS_MAX)
+          suggestions.length - SUGGESTIONS_MAX === 1
+            ? tr`1 more; type to find it`
+            : tr`${suggestions.length - SUGGESTIONS_MAX} more; type to find them`
         }}</span>
       </div>
     </template>
     <table v-if="chosen.length">
       <thead>
         <tr>
-          <th scope="col">{{ t('hosts.form.columns.host') }}</th>
-          <th scope="col">{{ t('hosts.form.columns.members') }}</th>
-          <th v-if="underWay" scope="col">{{ t('hosts.form.columns.state') }}</th>
-          <th v-if="!busy" scope="col">{{ t('hosts.form.columns.address') }}</th>
+          <th scope="col">{{ tr`Host` }}</th>
+          <th scope="col">{{ tr.context('hosts')`Runs` }}</th>
+          <th v-if="underWay" scope="col">{{ tr`State` }}</th>
+          <th v-if="!busy" scope="col">{{ tr`Peer address` }}</th>
           <th v-if="!busy" />
         </tr>
       </thead>
       <tbody>
         <tr v-for="({ name, address }, at) of chosen" :key="name">
           <th scope="row">{{ name }}</th>
-          <td>{{ membersAt(at, chosen.length, nodes).join(', ') || t('hosts.form.nothing') }}</td>
+          <td>{{ membersAt(at, chosen.length, nodes).join(', ') || tr`none` }}</td>
           <td v-if="underWay">
             <span class="state" :class="hosts.stateOf(name)"
               ><component :is="ICONS[hosts.stateOf(name)]" :size="14" aria-hidden="true" />{{
-                t(`hosts.states.${hosts.stateOf(name)}`)
+                labelIn(HOST_STATE_LABELS, hosts.stateOf(name))
               }}</span
             >
           </td>
@@ -112,45 +113,36 @@ defineExpose({ take })
             <TextInput
               :model-value="address"
               mono
-              :label="t('hosts.form.addressOf', { host: name })"
-              :placeholder="t('hosts.form.sameAddress')"
+              :label="tr`Peer address of ${name}`"
+              :placeholder="tr`same as SSH`"
               :maxlength="253"
               @update:model-value="setAddress(name, $event)"
             />
           </td>
           <td v-if="!busy" class="remove">
-            <IconButton size="s" :label="t('hosts.form.remove', { host: name })" @press="remove(name)"
-              ><X :size="13"
-            /></IconButton>
+            <IconButton size="s" :label="tr`Remove ${name}`" @press="remove(name)"><X :size="13" /></IconButton>
           </td>
         </tr>
       </tbody>
     </table>
     <p v-if="colocatedVoters !== null" class="crowded">
-      {{ t('hosts.form.crowded', { host: chosen[0]?.name ?? '', n: colocatedVoters, nodes }) }}
+      {{ tr`Losing ${chosen[0]?.name ?? ''} would stop writes: it runs ${colocatedVoters} of ${nodes} voters.` }}
     </p>
     <Field
       v-if="!busy"
       inline
-      :label="t('hosts.form.port')"
-      :hint="t('hosts.form.portHint')"
-      :error="isPortWrong ? t('hosts.form.portWrong', { min: PORT_MIN, max: PORT_MAX }) : null"
+      :label="tr`Port on each host`"
+      :hint="tr`If a host runs several members, they use consecutive ports starting from this one.`"
+      :error="isPortWrong ? tr`The port must be a number from ${PORT_MIN} to ${PORT_MAX}.` : null"
     >
-      <TextInput
-        v-model="port"
-        class="port"
-        mono
-        inputmode="numeric"
-        :placeholder="t('hosts.form.anyPort')"
-        :maxlength="5"
-      />
+      <TextInput v-model="port" class="port" mono inputmode="numeric" :placeholder="tr`any free`" :maxlength="5" />
     </Field>
     <details v-show="!busy">
-      <summary>{{ t('hosts.form.config') }}</summary>
+      <summary>{{ tr`Custom SSH configuration` }}</summary>
       <Field
         class="path"
-        :label="t('hosts.form.path')"
-        :hint="t('hosts.form.configHint')"
+        :label="tr`File path`"
+        :hint="tr`Same as ssh -F. The path is saved with the cluster.`"
         :error="translate(known.failure.value && textOf(known.failure.value, 'message')) || null"
         ><TextInput v-model="config" mono placeholder="~/.ssh/config" :maxlength="1024"
       /></Field>

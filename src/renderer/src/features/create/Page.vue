@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Creates a cluster of Quorate's agents, locally or on remote hosts. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { CREATE_TIMEOUT_MS } from '#contract/managed'
 import { SHARD_NODES_MIN } from '#contract/shards'
@@ -18,15 +17,17 @@ import {
   type ProtocolName,
 } from '#managed'
 import { useClusters, useConsole, useFailureFormatter, useToasts } from '../../composables'
+import { PROTOCOL_LABELS } from '../../composables/labels/managed'
 import { Button, FailureNotice, Field, Segmented, TextInput } from '../../ui'
+import { findLabel, labelIn, tr } from '../../ui/i18n'
 import HostFields from './HostFields.vue'
 import { parsePort, type ChosenHost } from './hosts'
+import { BYZANTINE_TOLERANCE_LABELS, LOCAL_PROTOCOL_LABELS, LOCAL_TOLERANCE_LABELS } from './labels'
 import ProtocolOptions from './ProtocolOptions.vue'
 import QuorumDrawing from './QuorumDrawing.vue'
 import ShardFields from './ShardFields.vue'
 
 const NAME_MAX = 60
-const { t } = useI18n()
 const describeFailure = useFailureFormatter()
 const router = useRouter()
 const client = useConsole()
@@ -67,18 +68,26 @@ const isConsensus = computed(
   () => protocolInfo.value.leaderless !== true && protocolInfo.value.configurationGroup !== true,
 )
 const sizeLabel = computed(() =>
-  t(sharding.value ? 'shards.create.nodes' : isConsensus.value ? 'create.local.nodes' : 'create.local.members'),
+  sharding.value ? tr.context('shards')`Nodes` : isConsensus.value ? tr`Voters` : tr`Data members`,
 )
 const tolerance = computed(() =>
   sharding.value
-    ? t('shards.create.tolerance')
+    ? tr`Each group tolerates the loss of 1 member`
     : isConsensus.value
-      ? t(`create.local.${protocolInfo.value.toleratesByzantine ? 'lies' : 'tolerance'}.${size.value}`)
-      : t(
-          `create.local.${protocolInfo.value.leaderless ? 'mayFail' : 'mayFailInTurn'}`,
-          { n: tolerated.value },
-          tolerated.value,
-        ),
+      ? protocolInfo.value.toleratesByzantine
+        ? (findLabel(BYZANTINE_TOLERANCE_LABELS, String(size.value)) ?? '')
+        : (findLabel(LOCAL_TOLERANCE_LABELS, String(size.value)) ?? '')
+      : protocolInfo.value.leaderless
+        ? tolerated.value === 0
+          ? tr`Losing one member stops writes.`
+          : tolerated.value === 1
+            ? tr`Tolerates one failure.`
+            : tr`Tolerates ${tolerated.value} failures.`
+        : tolerated.value === 0
+          ? tr`Losing one member stops writes.`
+          : tolerated.value === 1
+            ? tr`Tolerates one failure.`
+            : tr`Tolerates ${tolerated.value} failures, one after the other.`,
 )
 const place = ref<'here' | 'there'>(router.currentRoute.value.query['on'] === 'hosts' ? 'there' : 'here')
 const isRemote = computed(() => place.value === 'there')
@@ -92,7 +101,7 @@ const sharding = computed(() =>
 const chosenName = ref<string | null>(null)
 /** An unused default name, shown until the user enters another. */
 const freeName = computed(() => {
-  const base = t(isRemote.value ? 'hosts.form.defaultName' : 'create.local.defaultName')
+  const base = isRemote.value ? tr`Cluster` : tr`Local cluster`
   const taken = new Set(clusters.own.map((cluster) => cluster.name))
   for (let n = 1; ; n += 1) {
     const name = n === 1 ? base : `${base} ${n}`
@@ -100,7 +109,7 @@ const freeName = computed(() => {
   }
 })
 const name = computed({ get: () => chosenName.value ?? freeName.value, set: (value) => (chosenName.value = value) })
-const nameError = computed(() => (name.value.trim() === '' ? t('create.nameMissing') : null))
+const nameError = computed(() => (name.value.trim() === '' ? tr`The name must have 1 to 60 characters.` : null))
 const hosts = shallowRef<readonly ChosenHost[]>([])
 const hostFields = useTemplateRef<{ take(): void }>('hostFields')
 const sshConfig = ref('')
@@ -170,26 +179,42 @@ async function start(): Promise<void> {
   }
   if (isStillOnPage)
     await router.push({ name: sharding.value ? 'shards' : 'topology', params: { clusterId: result.value.id } })
-  else toasts.show(t('create.started', { name: result.value.name }))
+  else toasts.show(tr`${result.value.name} was created`)
 }
-const failedTitle = computed(() => t(isRemote.value ? 'hosts.form.failed' : 'create.failed'))
+const failedTitle = computed(() =>
+  isRemote.value ? tr`Could not create the cluster` : tr`Could not start the local cluster`,
+)
 const startText = computed(() => {
-  if (busy.value) return t(isRemote.value ? 'hosts.form.starting' : 'create.local.starting')
-  return t(isRemote.value ? 'hosts.form.start' : 'create.local.start', { n: all.value }, all.value)
+  if (busy.value) return isRemote.value ? tr`Setting up the hosts` : tr`Starting the processes`
+  return isRemote.value
+    ? tr`Start a ${all.value}-node cluster on these hosts`
+    : tr`Start a local ${all.value}-node cluster`
 })
 </script>
 
 <template>
   <div class="q-page create">
     <header class="q-row">
-      <h1 class="q-grow">{{ t('shell.rail.startLocal') }}</h1>
-      <RouterLink to="/adopt" :title="t('hosts.takeUp.text')">{{ t('hosts.takeUp.title') }}</RouterLink>
+      <h1 class="q-grow">{{ tr`Create a cluster` }}</h1>
+      <RouterLink
+        to="/adopt"
+        :title="
+          tr`Manage a cluster that another Quorate console started on your hosts, even if that console is lost. Its members keep running.`
+        "
+        >{{ tr`Adopt a cluster` }}</RouterLink
+      >
     </header>
     <form @submit.prevent="start">
       <div class="intro">
         <div class="words">
-          <h2>{{ t(isRemote ? 'hosts.form.title' : 'create.local.title') }}</h2>
-          <p class="text">{{ t(isRemote ? 'hosts.form.text' : 'create.local.text') }}</p>
+          <h2>{{ isRemote ? tr`Start a cluster on your hosts` : tr`Start a local cluster` }}</h2>
+          <p class="text">
+            {{
+              isRemote
+                ? tr`Quorate installs the cluster over SSH, in one directory under your home directory, and does not need root. The cluster keeps running when Quorate is closed.`
+                : tr`Runs real processes on this computer, each with its own data directory, loopback sockets and a log that is flushed to disk. You can kill, pause and partition them safely.`
+            }}
+          </p>
         </div>
         <QuorumDrawing
           class="drawing"
@@ -200,14 +225,14 @@ const startText = computed(() => {
           :label="tolerance"
         />
       </div>
-      <Field :label="t('hosts.form.where')">
+      <Field :label="tr`Runs on`">
         <Segmented
           v-model="place"
-          :label="t('hosts.form.where')"
+          :label="tr`Runs on`"
           :disabled="busy"
           :options="[
-            { value: 'here', text: t('hosts.form.here') },
-            { value: 'there', text: t('hosts.form.there') },
+            { value: 'here', text: tr`This computer` },
+            { value: 'there', text: tr`Remote hosts` },
           ]"
         />
       </Field>
@@ -219,17 +244,17 @@ const startText = computed(() => {
         v-model:port="port"
         :nodes="all"
         :tolerated="tolerated"
-        :error="hostsMissing ? t('hosts.form.missing') : null"
+        :error="hostsMissing ? tr`At least one host is required.` : null"
         :is-port-wrong="isPortWrong"
         :under-way="busy || failure !== null"
         :busy="busy"
       />
-      <Field :label="t('create.local.protocol')" :hint="t(`create.local.protocols.${protocol}`)">
+      <Field :label="tr`Protocol`" :hint="labelIn(LOCAL_PROTOCOL_LABELS, protocol)">
         <Segmented
           v-model="protocol"
           class="kinds"
-          :label="t('create.local.protocol')"
-          :options="PROTOCOL_NAMES.map((value) => ({ value, text: t(`simulator.protocols.${value}`) }))"
+          :label="tr`Protocol`"
+          :options="PROTOCOL_NAMES.map((value) => ({ value, text: labelIn(PROTOCOL_LABELS, value) }))"
         />
       </Field>
       <div class="fields">
@@ -240,18 +265,16 @@ const startText = computed(() => {
             :options="protocolInfo.sizes.map((value) => ({ value, text: String(value) }))"
           />
         </Field>
-        <Field :label="t('create.local.name')" :error="nameError"
-          ><TextInput v-model="name" :maxlength="NAME_MAX"
-        /></Field>
+        <Field :label="tr`Name`" :error="nameError"><TextInput v-model="name" :maxlength="NAME_MAX" /></Field>
       </div>
       <Field
         v-if="witnessCounts.length > 1"
-        :label="t('create.local.witnesses')"
-        :hint="t('create.local.witnessesHint')"
+        :label="tr`Witnesses`"
+        :hint="tr`Additional members that hold no data and only vote on membership.`"
       >
         <Segmented
           v-model="witnesses"
-          :label="t('create.local.witnesses')"
+          :label="tr`Witnesses`"
           :options="witnessCounts.map((value) => ({ value, text: String(value) }))"
         />
       </Field>
@@ -266,7 +289,9 @@ const startText = computed(() => {
       />
       <div class="foot">
         <Button variant="primary" size="l" type="submit" :busy="busy">{{ startText }}</Button>
-        <span v-if="busy && isRemote" class="faint">{{ t('hosts.form.startingHint') }}</span>
+        <span v-if="busy && isRemote" class="faint">{{
+          tr`The first upload to a host is under 1 MB, or about 50 MB if it has no Node.js. You can leave this page.`
+        }}</span>
       </div>
     </form>
   </div>

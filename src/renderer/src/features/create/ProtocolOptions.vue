@@ -4,20 +4,19 @@
  * leaderless protocols, where the options determine the guarantees.
  */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { PROTOCOLS, type ProtocolName, type ProtocolOptions } from '#managed'
 import OptionFields from '../../components/managed/OptionFields.vue'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ protocol: ProtocolName; nodes: number; isSharded: boolean }>()
 const chosen = defineModel<ProtocolOptions>({ required: true })
 /** The member names that the console will assign. */
 const members = computed(() => Array.from({ length: props.nodes }, (_, i) => `n${i + 1}`))
-const { t } = useI18n({ useScope: 'global' })
 </script>
 
 <template>
   <details class="options" :open="PROTOCOLS[protocol].leaderless">
-    <summary>{{ t('options.title') }}</summary>
+    <summary>{{ tr`Options` }}</summary>
     <OptionFields v-model="chosen" class="parts" :protocol="protocol" :is-sharded="isSharded" :members="members" />
   </details>
 </template>

@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
@@ -6,7 +7,7 @@ export default {
       path: '/create',
       name: 'create',
       component: () => import('./Page.vue'),
-      meta: { title: 'shell.rail.startLocal', isForAdmins: true, noTime: true },
+      meta: { title: t`Create a cluster`, isForAdmins: true, noTime: true },
     },
     { path: '/welcome', redirect: { name: 'create' } },
   ],

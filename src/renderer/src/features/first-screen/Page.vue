@@ -1,14 +1,13 @@
 <script setup lang="ts">
 /** The overview until the user adds a cluster: the ways to begin, and the sandbox. The slot is in the header. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import FirstSteps from '../../components/first-steps/FirstSteps.vue'
 import StartButton from '../../components/managed/StartButton.vue'
 import { useClusters } from '../../composables'
 import { EmptyState, Panel } from '../../ui'
+import { tr } from '../../ui/i18n'
 import SandboxPanel from './SandboxPanel.vue'
 
-const { t } = useI18n()
 const clusters = useClusters()
 const sandbox = computed(() => clusters.list?.find(({ isSandbox }) => isSandbox))
 </script>
@@ -16,16 +15,19 @@ const sandbox = computed(() => clusters.list?.find(({ isSandbox }) => isSandbox)
 <template>
   <div class="first-screen">
     <header class="q-row">
-      <h1 class="q-grow">{{ t('overview.title') }}</h1>
-      <RouterLink to="/guide/first-ten-minutes">{{ t('firstScreen.guide') }}</RouterLink>
+      <h1 class="q-grow">{{ tr`Overview` }}</h1>
+      <RouterLink to="/guide/first-ten-minutes">{{ tr`Guide: the first ten minutes` }}</RouterLink>
       <slot v-if="sandbox" />
     </header>
     <div class="q-page">
       <FirstSteps />
       <SandboxPanel v-if="sandbox && !sandbox.paused" :key="sandbox.id" :cluster="sandbox" />
       <Panel v-else>
-        <EmptyState :title="t('firstScreen.stopped')" :text="t('firstScreen.invitation')">
-          <StartButton :cluster-id="sandbox?.id ?? null" size="m">{{ t('firstScreen.start') }}</StartButton>
+        <EmptyState
+          :title="tr`The sandbox is not running`"
+          :text="tr`Start real Raft members on this machine, kill their leader, and watch the others elect a new one.`"
+        >
+          <StartButton :cluster-id="sandbox?.id ?? null" size="m">{{ tr`Start the sandbox` }}</StartButton>
         </EmptyState>
       </Panel>
     </div>

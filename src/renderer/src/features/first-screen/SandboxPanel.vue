@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The running sandbox. Its state comes from its summary, so that the launch waits for no drawing. */
 import { computed, defineAsyncComponent } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { ClusterInfo } from '#contract/clusters'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
@@ -9,11 +8,11 @@ import { useRanking } from '../../composables'
 import { useClusterState } from '../../composables/state/useClusterState'
 import { Button, Panel } from '../../ui'
 import { useNow } from '../../ui/clock'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ cluster: ClusterInfo }>()
 const SandboxControls = defineAsyncComponent(() => import('../../components/managed/SandboxControls.vue'))
 const SandboxView = defineAsyncComponent(() => import('./SandboxView.vue'))
-const { t } = useI18n()
 const [router, ranking] = [useRouter(), useRanking()]
 const { state, membersCondition, fields } = useClusterState(() => props.cluster.id)
 /** At launch the members elect a leader, and the charts and the traffic would slow them down. */
@@ -27,11 +26,11 @@ const hasStarted = computed<boolean>((before) => {
 </script>
 
 <template>
-  <Panel :heading="cluster.name" :note="t('firstScreen.about')" flush>
+  <Panel :heading="cluster.name" :note="tr`Sandbox · real processes on this machine`" flush>
     <template #tools>
       <SandboxControls v-if="hasStarted && !cluster.critical" :cluster-id="cluster.id" />
       <Button size="s" @press="router.push({ name: 'lab', params: { clusterId: cluster.id } })">{{
-        t('firstScreen.lab')
+        tr`Open the Lab`
       }}</Button>
     </template>
     <div class="q-row q-inset state" :data-members="membersCondition">
@@ -43,7 +42,8 @@ const hasStarted = computed<boolean>((before) => {
         <div v-for="{ id, label, value, trouble } of fields" :key="id" :data-field="id">
           <dt>{{ label }}</dt>
           <dd>
-            {{ value }}{{ value && trouble ? t('state.comma') : '' }}<b v-if="trouble" class="q-risk">{{ trouble }}</b>
+            {{ value }}{{ value && trouble ? tr.context('state')`, ` : ''
+            }}<b v-if="trouble" class="q-risk">{{ trouble }}</b>
           </dd>
         </div>
       </dl>

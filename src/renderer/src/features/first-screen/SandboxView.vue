@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The sandbox's diagram beside its terms and charts, above its open incidents or else the latest. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import MemberLegend from '../../components/charts/MemberLegend.vue'
 import MetricChart from '../../components/charts/MetricChart.vue'
@@ -25,10 +24,10 @@ import { useLagRows } from '../../composables/metrics/useLagRows'
 import { useMemberMetrics, useMetricFormatter } from '../../composables/metrics/useMemberMetrics'
 import { Button, FailureNotice } from '../../ui'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
+import { tr } from '../../ui/i18n'
 import CommitsChart from './CommitsChart.vue'
 
 const props = defineProps<{ clusterId: string }>()
-const { t } = useI18n()
 const [router, time, describeFailure] = [useRouter(), useTime(), useFailureFormatter()]
 const [connection, formatMessage] = [useConnection(), useMessageFormatter()]
 useHistorySubscription(props.clusterId, 'page')
@@ -79,7 +78,7 @@ const incidents = computed(() => {
     <!-- The wheel scrolls the page here, and does not zoom. -->
     <div class="diagram" @wheel.capture.stop>
       <ClusterDrawing
-        :label="t('lab.drawing')"
+        :label="tr`Diagram`"
         :nodes="nodes"
         :links="links"
         @select="openTopology"
@@ -87,10 +86,14 @@ const incidents = computed(() => {
       />
     </div>
     <div class="history">
-      <section class="terms" :aria-label="t('firstScreen.terms')">
-        <h3>{{ t('firstScreen.terms') }}</h3>
-        <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('consensus.timeline.unavailable')">
-          <template #actions><Button size="s" @press="retry">{{ t('page.retry') }}</Button></template>
+      <section class="terms" :aria-label="tr`Terms`">
+        <h3>{{ tr`Terms` }}</h3>
+        <FailureNotice
+          v-if="failure"
+          :words="describeFailure(failure)"
+          :title="tr`Could not load the history for this time range`"
+        >
+          <template #actions><Button size="s" @press="retry">{{ tr`Try again` }}</Button></template>
         </FailureNotice>
         <EpochTimelineView
           v-else-if="timeline"
@@ -116,14 +119,16 @@ const incidents = computed(() => {
       </MetricChart>
       <MemberLegend v-model="highlighted" class="legend" :members="members" />
       <div class="commits">
-        <h3>{{ t('firstScreen.commits') }}</h3>
+        <h3>{{ tr.context('first-screen')`Commits` }}</h3>
         <CommitsChart :cluster-id="clusterId" :range="range" :marks="marks" />
       </div>
     </div>
-    <section class="incidents" :aria-label="t('firstScreen.incidents')">
+    <section class="incidents" :aria-label="tr`Alerts and latest incident`">
       <IncidentList v-if="incidents.length > 0" :rows="incidents" :cluster-id="clusterId" />
       <FailureNotice v-else-if="incidentsFailure" :words="describeFailure(incidentsFailure)" />
-      <p v-else-if="isRead && connection.state === 'connected'" class="q-inset q-muted">{{ t('firstScreen.calm') }}</p>
+      <p v-else-if="isRead && connection.state === 'connected'" class="q-inset q-muted">
+        {{ tr`No alerts, and no incident so far.` }}
+      </p>
     </section>
   </div>
 </template>

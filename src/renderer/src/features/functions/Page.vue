@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Lists the functions with their backlogs, above their runs or their usage. */
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { formatTriggers, TEST_TIMEOUT_MS, type FunctionInfo, type MissingVeto } from '#contract/functions'
 import { commandLine } from '#contract/receivers'
 import { useConsole, useFailureFormatter, useRequest, useToasts } from '../../composables'
@@ -14,14 +13,15 @@ import FunctionForm from './FunctionForm.vue'
 import FunctionRun from '../../components/functions/FunctionRun.vue'
 import FunctionUsage from './FunctionUsage.vue'
 import { useFunctions } from '../../components/functions/useFunctions'
+import { labelIn, tr } from '../../ui/i18n'
+import { FUNCTION_ACTION_LABELS, FUNCTION_FAILED_LABELS, FUNCTION_VIEW_LABELS } from './labels'
 
 const VIEWS = ['runs', 'failed', 'usage'] as const
 const RUNS = { first: 10, max: 640 }
-const { t } = useI18n()
 const [client, functions, toasts, describeFailure] = [useConsole(), useFunctions(), useToasts(), useFailureFormatter()]
 
 const view = ref<(typeof VIEWS)[number]>('runs')
-const views = computed(() => VIEWS.map((value) => ({ value, text: t(`functions.views.${value}`) })))
+const views = computed(() => VIEWS.map((value) => ({ value, text: labelIn(FUNCTION_VIEW_LABELS, value) })))
 const limit = ref(RUNS.first)
 const {
   run: load,
@@ -35,8 +35,8 @@ watch([() => functions.state, view, limit], () => load(), { immediate: true })
 const detailsOf = (each: FunctionInfo): string =>
   [
     formatTriggers(each),
-    each.clusters?.join(', ') ?? t(each.skipSandbox ? 'resources.exceptSandbox' : 'functions.allClusters'),
-    each.host !== null && t('functions.onHost', { host: each.host }),
+    each.clusters?.join(', ') ?? (each.skipSandbox ? tr`All clusters except the sandbox` : tr`All clusters`),
+    each.host !== null && tr`on ${each.host}`,
   ]
     .filter(Boolean)
     .join(' · ')
@@ -51,72 +51,78 @@ async function test(name: string): Promise<void> {
   const result = await client.call('functions.test', { name, clusterId: null }, { timeoutMs: TEST_TIMEOUT_MS })
   testing.delete(name)
   if (result.ok) testedRunId.value = result.value.id
-  else toasts.fail(t('functions.failed.test'), result.error)
+  else toasts.fail(tr`The function could not be tested`, result.error)
 }
 
 async function act(action: 'retry' | 'dismiss', name: string, eventId?: string): Promise<void> {
   const result = await client.call(`functions.${action}`, { name, ...(eventId !== undefined && { eventId }) })
-  if (!result.ok) toasts.fail(t(`functions.failed.${action}`), result.error)
+  if (!result.ok) toasts.fail(labelIn(FUNCTION_FAILED_LABELS, action), result.error)
 }
 
 const forgotten = shallowRef<MissingVeto | null>(null)
 async function forget({ name, server }: MissingVeto): Promise<void> {
   forgotten.value = null
   const result = await client.call('functions.remove', { name, server })
-  if (!result.ok) toasts.fail(t('functions.failed.remove'), result.error)
+  if (!result.ok) toasts.fail(tr`The function could not be removed`, result.error)
 }
 </script>
 
 <template>
   <div class="q-page">
-    <Panel :heading="t('functions.title')">
+    <Panel :heading="tr`Functions`">
       <template #tools
-        ><AddButton v-slot="{ close }" :text="t('functions.form.add')"><FunctionForm @close="close" /></AddButton
+        ><AddButton v-slot="{ close }" :text="tr`Add function`"><FunctionForm @close="close" /></AddButton
       ></template>
       <LoadingState v-if="functions.state === null" />
       <div v-else class="functions">
         <Notice v-if="!functions.state.isActive && functions.state.functions.length > 0">{{
-          t('functions.inactive')
+          tr`This server does not hold the lease, so it runs no functions.`
         }}</Notice>
         <Notice v-for="veto of functions.state.missingVetoes" :key="`${veto.server} ${veto.name}`" severity="warning">
-          {{ t('functions.veto.missing', { ...veto }) }}
+          {{
+            tr`The veto function ${veto.name} from server ${veto.server} is missing on this server, so the operations that it guards are blocked. Add the function here, or forget it.`
+          }}
           <template #actions
-            ><Button size="s" :aria-label="`${t('functions.veto.forget')}: ${veto.name}`" @press="forgotten = veto">{{
-              t('functions.veto.forget')
+            ><Button size="s" :aria-label="`${tr`Forget`}: ${veto.name}`" @press="forgotten = veto">{{
+              tr`Forget`
             }}</Button></template
           >
         </Notice>
-        <p v-if="functions.state.functions.length === 0" class="faint">{{ t('functions.none') }}</p>
+        <p v-if="functions.state.functions.length === 0" class="faint">
+          {{
+            tr`No functions. A function is your own program or JavaScript module, which runs on an event such as a failover.`
+          }}
+        </p>
         <ul v-else>
           <li v-for="each of functions.state.functions" :key="each.name">
             <div class="head">
               <code>{{ each.name }}</code>
               <DisabledBadge v-if="!each.enabled" />
-              <Badge v-if="each.running > 0" tone="accent">{{ t('functions.running', { n: each.running }) }}</Badge>
-              <Badge v-if="each.waiting > 0">{{ t('functions.waiting', { n: each.waiting }) }}</Badge>
-              <Badge v-if="each.failed > 0" tone="lost">{{ t('functions.failedEvents', { n: each.failed }) }}</Badge>
+              <Badge v-if="each.running > 0" tone="accent">{{ tr`Running: ${each.running}` }}</Badge>
+              <Badge v-if="each.waiting > 0">{{ tr`Waiting: ${each.waiting}` }}</Badge>
+              <Badge v-if="each.failed > 0" tone="lost">{{ tr`Failed events: ${each.failed}` }}</Badge>
             </div>
             <div class="tools">
               <Button
                 v-for="action of each.failed > 0 ? (['retry', 'dismiss'] as const) : []"
                 :key="action"
                 size="s"
-                :aria-label="`${t(`functions.actions.${action}`)}: ${each.name}`"
+                :aria-label="`${labelIn(FUNCTION_ACTION_LABELS, action)}: ${each.name}`"
                 @press="act(action, each.name)"
-                >{{ t(`functions.actions.${action}`) }}</Button
+                >{{ labelIn(FUNCTION_ACTION_LABELS, action) }}</Button
               >
               <Button
                 size="s"
                 :busy="testing.has(each.name)"
-                :aria-label="`${t('functions.actions.test')}: ${each.name}`"
+                :aria-label="`${tr`Test`}: ${each.name}`"
                 @press="tested = each.name"
-                >{{ t('functions.actions.test') }}</Button
+                >{{ tr`Test` }}</Button
               >
               <ResourceActions
                 v-if="!each.isDeclared"
                 kind="function"
                 :entry="each"
-                :removal="t('functions.confirm.remove')"
+                :removal="tr`The function’s runs in progress will be killed, and its queued events dropped.`"
               />
               <DeclaredBadge v-if="each.isDeclared" />
             </div>
@@ -125,12 +131,12 @@ async function forget({ name, server }: MissingVeto): Promise<void> {
         </ul>
       </div></Panel
     >
-    <Panel v-if="functions.state" :heading="t('functions.views.runs')">
-      <template #tools><Segmented v-model="view" :label="t('functions.views.runs')" :options="views" /></template>
+    <Panel v-if="functions.state" :heading="tr`Runs`">
+      <template #tools><Segmented v-model="view" :label="tr`Runs`" :options="views" /></template>
       <div class="functions">
         <FunctionUsage v-if="view === 'usage'" :state="functions.state" />
         <FailureNotice v-else-if="failure" :words="describeFailure(failure)" />
-        <p v-else-if="runs?.length === 0" class="faint">{{ t('functions.runs.none') }}</p>
+        <p v-else-if="runs?.length === 0" class="faint">{{ tr`No runs.` }}</p>
         <div v-else-if="runs">
           <FunctionRun v-for="run of runs" :key="run.id" :run="run" :starts-open="run.id === testedRunId">
             <div v-if="run.eventState === 'failed'" class="tools">
@@ -139,30 +145,32 @@ async function forget({ name, server }: MissingVeto): Promise<void> {
                 :key="action"
                 size="s"
                 @press="act(action, run.function, run.eventId)"
-                >{{ t(`functions.actions.${action}`) }}</Button
+                >{{ labelIn(FUNCTION_ACTION_LABELS, action) }}</Button
               >
             </div>
           </FunctionRun>
           <Button v-if="runs.length === limit && limit < RUNS.max" size="s" variant="quiet" @press="limit *= 4">{{
-            t('functions.runs.more')
+            tr`Show more`
           }}</Button>
         </div>
       </div>
       <ConfirmDialog
         v-if="tested"
         open
-        :title="`${t('functions.actions.test')}: ${tested}`"
-        :description="t('functions.confirm.test')"
-        :confirm="t('functions.actions.test')"
+        :title="`${tr`Test`}: ${tested}`"
+        :description="
+          tr`This is not a dry run: the function will run with its latest recorded event or an example event. That event may refer to a former leader.`
+        "
+        :confirm="tr`Test`"
         @confirm="test(tested)"
         @update:open="tested = null"
       />
       <ConfirmDialog
         v-if="forgotten"
         open
-        :title="`${t('functions.veto.forget')}: ${forgotten.name}`"
-        :description="t('functions.veto.confirm')"
-        :confirm="t('functions.veto.forget')"
+        :title="`${tr`Forget`}: ${forgotten.name}`"
+        :description="tr`Operations will then run on this server without this veto check.`"
+        :confirm="tr`Forget`"
         @confirm="forget(forgotten)"
         @update:open="forgotten = null"
       />

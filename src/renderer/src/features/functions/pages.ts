@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
@@ -6,6 +7,7 @@ export default {
     {
       section: 'functions',
       name: 'functions',
+      label: t`Functions`,
       path: '',
       order: 10,
       component: () => import('./Page.vue'),

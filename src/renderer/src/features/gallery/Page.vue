@@ -1,16 +1,14 @@
 <script setup lang="ts">
 /** Every component with its states. */
-import { useI18n } from 'vue-i18n'
+import { tr } from '../../ui/i18n'
 import GalleryControls from './GalleryControls.vue'
 import GalleryFigures from './GalleryFigures.vue'
 import GalleryStates from './GalleryStates.vue'
-
-const { t } = useI18n()
 </script>
 
 <template>
   <div class="gallery">
-    <h1>{{ t('gallery.title') }}</h1>
+    <h1>{{ tr`Gallery` }}</h1>
     <GalleryFigures />
     <GalleryControls />
     <GalleryStates />

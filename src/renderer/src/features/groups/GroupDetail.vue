@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Details of one group: its summary, each member's report, and the recommended action. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
+import { ROLE_LABELS } from '#contract/field-labels'
 import { isUnknown, type Measured, type Position } from '#core/observation'
 import { useFailureFormatter, useFormat, useMessageFormatter } from '../../composables'
 import LeaderEpoch from '../../components/epoch/LeaderEpoch.vue'
@@ -10,12 +10,14 @@ import { conditionOf } from '#core/observe/condition'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import StateSummary from '../../components/ranking/StateSummary.vue'
 import MemberMark from '../../components/groups/MemberMark.vue'
+import { reportedFieldLabels } from '../../composables/labels/members'
 import { FailureNotice, LoadingState } from '../../ui'
+import { findLabel, labelIn, tr } from '../../ui/i18n'
+import { GROUP_PLACE_LABELS, PAGE_VIEW_LABELS } from './labels'
 
 const LOG_POSITIONS = ['last', 'committed', 'applied'] as const
 
 const props = defineProps<{ clusterId: string; groupId: string }>()
-const { t } = useI18n()
 const [format, formatMessage, describeFailure] = [useFormat(), useMessageFormatter(), useFailureFormatter()]
 const { view, failure } = useGroupView(props.clusterId, () => props.groupId)
 const brief = computed(() => view.value?.derivation.groups[0])
@@ -28,13 +30,12 @@ const members = computed(() =>
     return {
       member,
       word: observation?.groups[0],
-      silence: observation?.reachability === 'ok' ? t('groups.detail.saysNothing') : t('groups.cards.silent'),
+      silence: observation?.reachability === 'ok' ? tr`does not report this group` : tr`not responding`,
     }
   }),
 )
 const position = (at: Measured<Position>): string => (isUnknown(at) ? '–' : format.value.number(at.value))
-const leader = (id: Measured<string | null>): string =>
-  isUnknown(id) ? '–' : id === null ? t('topology.said.nobody') : nameOf(id)
+const leader = (id: Measured<string | null>): string => (isUnknown(id) ? '–' : id === null ? tr`none` : nameOf(id))
 const issue = computed(
   () =>
     view.value?.derivation.issues.find(({ severity }) => severity === 'critical') ?? view.value?.derivation.issues[0],
@@ -42,7 +43,7 @@ const issue = computed(
 </script>
 
 <template>
-  <FailureNotice v-if="failure" :title="t('groups.unavailable')" :words="describeFailure(failure)" />
+  <FailureNotice v-if="failure" :title="tr`Could not load this group`" :words="describeFailure(failure)" />
   <LoadingState v-else-if="!view || !brief" :rows="4" />
   <div v-else class="detail">
     <p class="state">
@@ -51,26 +52,26 @@ const issue = computed(
       />
     </p>
     <section>
-      <h3>{{ t('groups.detail.said') }}</h3>
+      <h3>{{ tr`Status reported by each member` }}</h3>
       <div v-for="{ member, word, silence } of members" :key="member.nodeId" class="member">
         <p class="who">
           <MemberMark :member="member" :group="brief" /><b>{{ member.name }}</b>
-          <span class="faint">{{ !word ? silence : isUnknown(word.role) ? '' : t(`drawing.roles.${word.role}`) }}</span
+          <span class="faint">{{ !word ? silence : isUnknown(word.role) ? '' : labelIn(ROLE_LABELS, word.role) }}</span
           ><LeaderEpoch v-if="word && !isUnknown(word.fence)" :fence="word.fence" />
         </p>
         <dl v-if="word">
-          <dt>{{ t('topology.said.leader') }}</dt>
+          <dt>{{ tr`Leader` }}</dt>
           <dd>{{ leader(word.leaderId) }}</dd>
           <template v-if="word.isr">
-            <dt>{{ t('groups.columns.inSync') }}</dt>
+            <dt>{{ tr`In sync` }}</dt>
             <dd>{{ word.isr.ids.map(nameOf).join(', ') || '–' }}</dd>
           </template>
           <template v-for="place of LOG_POSITIONS.filter((each) => !word?.isr || each !== 'applied')" :key="place"
             ><dt>
               {{
-                t(word.isr ? `groups.${brief.kind}.${place}` : `topology.said.${place}`, {
-                  position: t('topology.said.entry'),
-                })
+                word.isr
+                  ? findLabel(GROUP_PLACE_LABELS[brief.kind], place)
+                  : labelIn(reportedFieldLabels(tr`entry`), place)
               }}
             </dt>
             <dd>{{ position(word.log[place]) }}</dd></template
@@ -80,11 +81,11 @@ const issue = computed(
     </section>
     <template v-if="issue">
       <section>
-        <h3>{{ t('groups.detail.cause') }}</h3>
+        <h3>{{ tr`Likely cause` }}</h3>
         <p>{{ formatMessage({ key: issue.cause, parameters: issue.sentence.parameters }) }}</p>
       </section>
       <section>
-        <h3>{{ t('groups.detail.advice') }}</h3>
+        <h3>{{ tr.context('groups')`What to do` }}</h3>
         <p>{{ formatMessage({ key: issue.advice, parameters: issue.sentence.parameters }) }}</p>
       </section>
     </template>
@@ -93,7 +94,7 @@ const issue = computed(
         v-for="name of ['consensus', 'replication']"
         :key="name"
         :to="{ name, params: { clusterId }, query: { group: groupId } }"
-        >{{ t(`shell.tabs.${name}`) }}</RouterLink
+        >{{ labelIn(PAGE_VIEW_LABELS, name) }}</RouterLink
       >
     </p>
   </div>

@@ -1,17 +1,19 @@
 <script setup lang="ts">
 /** One row per group and one column per member, so that a failed member appears as a column of crosses. */
 import { computed, ref, useId, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useVirtualizer } from '@tanstack/vue-virtual'
 import { lagText } from '#contract/activity-fields'
-import { knownOr, type GroupKind } from '#core/observation'
+import { knownOr } from '#core/observation'
 import { replicationLagOf, type GroupOverview } from '#core/observe'
-import { useFailureFormatter, useFormat, useMessageFormatter, useTranslation } from '../../composables'
+import { useFailureFormatter, useFormat, useMessageFormatter } from '../../composables'
 import { namesWidthPx, shortNames } from '../../composables/format/names'
 import { conditionOf } from '#core/observe/condition'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import MemberMark from '../../components/groups/MemberMark.vue'
 import { FailureNotice } from '../../ui'
+import type { DisplayedKind } from '../../composables/groups/group-kind'
+import { labelIn, tr, translate } from '../../ui/i18n'
+import { GROUP_TAB_LABELS, groupNounLabels } from './labels'
 import { useGroupRows, type Filter } from './useGroupRows'
 
 const ROW_PX = 34
@@ -21,7 +23,7 @@ const COLUMNS_MAX = 9
 
 const props = defineProps<{
   clusterId: string
-  kind: GroupKind
+  kind: DisplayedKind
   isSharded: boolean
   hasIsr: boolean
   filter: Filter
@@ -29,8 +31,6 @@ const props = defineProps<{
   chosen: string | null
 }>()
 const emit = defineEmits<{ open: [groupId: string] }>()
-const { t } = useI18n()
-const translate = useTranslation()
 const [format, formatMessage, describeFailure, id] = [
   useFormat(),
   useMessageFormatter(),
@@ -107,14 +107,14 @@ defineExpose({ focus: () => scroller.value?.focus() })
 </script>
 
 <template>
-  <FailureNotice v-if="failure" :title="t('groups.unavailable')" :words="describeFailure(failure)" />
+  <FailureNotice v-if="failure" :title="tr`Could not load this group`" :words="describeFailure(failure)" />
   <div class="table">
     <div
       ref="scroller"
       class="scroller"
       role="grid"
       tabindex="0"
-      :aria-label="t(`groups.tabs.${kind}`)"
+      :aria-label="labelIn(GROUP_TAB_LABELS, kind)"
       :aria-rowcount="count + 1"
       :aria-busy="matching === null && !failure"
       :aria-activedescendant="items.some(({ index }) => index === active) ? `${id}-${active}` : undefined"
@@ -144,11 +144,11 @@ defineExpose({ focus: () => scroller.value?.focus() })
             :aria-label="member.name"
             >{{ memberHeaders[at] }}</span
           >
-          <span v-if="!columns" role="columnheader">{{ t('groups.columns.members') }}</span>
-          <span v-if="hasIsr" role="columnheader">{{ t('groups.columns.inSync') }}</span>
-          <span class="end" role="columnheader">{{ t('groups.columns.canLose') }}</span
-          ><span class="end" role="columnheader">{{ t('groups.columns.behind') }}</span>
-          <span role="columnheader">{{ t('groups.columns.wrong') }}</span>
+          <span v-if="!columns" role="columnheader">{{ tr`Members` }}</span>
+          <span v-if="hasIsr" role="columnheader">{{ tr`In sync` }}</span>
+          <span class="end" role="columnheader">{{ tr`Tolerates` }}</span
+          ><span class="end" role="columnheader">{{ tr`Lag` }}</span>
+          <span role="columnheader">{{ tr`Problem` }}</span>
         </div>
         <div
           v-for="{ index, start, row } of lines"
@@ -185,7 +185,7 @@ defineExpose({ focus: () => scroller.value?.focus() })
             <span v-if="hasIsr" role="gridcell">
               <template v-if="row.isr?.wanted">
                 {{ row.isr.ids.length }}/{{ row.isr.wanted }}
-                <small v-if="row.kind === 'partition'">{{ t('groups.minimum', { n: row.isr.minimum ?? '?' }) }}</small>
+                <small v-if="row.kind === 'partition'">{{ tr`min ${row.isr.minimum ?? '?'}` }}</small>
               </template>
             </span>
             <span
@@ -197,8 +197,8 @@ defineExpose({ focus: () => scroller.value?.focus() })
                 row.margin.canLose === null
                   ? '?'
                   : row.margin.canLose < 0
-                    ? t('groups.stopped')
-                    : row.margin.canLose || t('groups.none')
+                    ? tr`stopped`
+                    : row.margin.canLose || tr`none`
               }}
             </span>
             <span class="end" role="gridcell">{{ maxLagText(row) }}</span>
@@ -215,10 +215,12 @@ defineExpose({ focus: () => scroller.value?.focus() })
     <p class="foot">
       <span v-if="matching !== null">{{
         matching === 0
-          ? t('groups.noneMatch')
-          : `${format.number(matching)} ${t(`groups.nouns.${hasIsr ? 'data' : kind}`, matching)}`
+          ? tr`Nothing matches the filter.`
+          : `${format.number(matching)} ${hasIsr ? (matching === 1 ? tr`group` : tr.context('groups')`groups`) : labelIn(groupNounLabels(matching), kind)}`
       }}</span>
-      <span v-if="isOutOfOrder">{{ t('groups.held') }}</span>
+      <span v-if="isOutOfOrder">{{
+        tr`The order has changed. The rows will be re-sorted when you leave the table.`
+      }}</span>
     </p>
   </div>
 </template>

@@ -1,21 +1,21 @@
 <script setup lang="ts">
 /** One card per member: how many groups it leads, and whether any group depends on it. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Lock } from 'lucide-vue-next'
-import type { GroupKind } from '#core/observation'
 import type { GroupTotals, TopologyNode } from '#core/observe'
 import { useFormat } from '../../composables'
 import { StateMark } from '../../ui'
+import type { DisplayedKind } from '../../composables/groups/group-kind'
+import { labelIn, tr } from '../../ui/i18n'
+import { groupNounLabels } from './labels'
 
 const props = defineProps<{
   nodes: readonly TopologyNode[]
   totals: GroupTotals
-  kind: GroupKind
+  kind: DisplayedKind
   hasIsr: boolean
   isUnsure: boolean
 }>()
-const { t } = useI18n()
 const format = useFormat()
 const cards = computed(() =>
   props.nodes.map(({ id, name, role, reachability, stale, isUnobserved }) => {
@@ -27,11 +27,11 @@ const cards = computed(() =>
         : reachability === 'ok'
           ? ('quorate' as const)
           : ('no-quorum' as const)
-    const needs = t(
-      tally?.isNeededByQuorum ? 'groups.cards.neededByQuorum' : 'groups.cards.needed',
-      { count: format.value.number(neededBy), nouns: t(`groups.nouns.${props.kind}`, neededBy) },
-      neededBy,
-    )
+    const needs = tally?.isNeededByQuorum
+      ? tr`needed for quorum: do not restart`
+      : neededBy === 1
+        ? tr`${format.value.number(neededBy)} ${labelIn(groupNounLabels(neededBy), props.kind)} needs it: do not restart`
+        : tr`${format.value.number(neededBy)} ${labelIn(groupNounLabels(neededBy), props.kind)} need it: do not restart`
     return {
       id,
       name,
@@ -41,19 +41,23 @@ const cards = computed(() =>
       isNeeded: state === 'quorate' && neededBy > 0,
       advice:
         state !== 'quorate'
-          ? t('groups.cards.silent')
+          ? tr`not responding`
           : neededBy > 0
             ? needs
             : props.hasIsr
-              ? t(props.isUnsure ? 'groups.cards.unsure' : 'groups.cards.free')
-              : t(leads > 0 && role !== 'watcher' ? 'groups.cards.leading' : 'groups.cards.free'),
+              ? props.isUnsure
+                ? tr`effect of a restart unknown`
+                : tr`safe to restart`
+              : leads > 0 && role !== 'watcher'
+                ? tr`switch over first`
+                : tr`safe to restart`,
     }
   }),
 )
 </script>
 
 <template>
-  <ul class="cards" tabindex="0" :aria-label="t('groups.cards.label')">
+  <ul class="cards" tabindex="0" :aria-label="tr`Members`">
     <li v-for="card of cards" :key="card.id">
       <p class="head">
         <StateMark bare aria-hidden="true" :state="card.state" /><b>{{ card.name }}</b>
@@ -62,8 +66,8 @@ const cards = computed(() =>
         >
       </p>
       <p class="figures">
-        <span>{{ t('groups.cards.leads') }} <b>{{ format.number(card.leads) }}</b></span
-        ><span>{{ t('groups.cards.memberOf') }} <b>{{ format.number(card.groups) }}</b></span>
+        <span>{{ tr`leads` }} <b>{{ format.number(card.leads) }}</b></span
+        ><span>{{ tr`member of` }} <b>{{ format.number(card.groups) }}</b></span>
       </p>
     </li>
   </ul>

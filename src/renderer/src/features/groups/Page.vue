@@ -1,26 +1,26 @@
 <script setup lang="ts">
 /** The queues, shards or streams of a cluster at the selected time, worst first. */
 import { computed, shallowRef, useTemplateRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { GROUP_CONDITIONS } from '#core/observe'
 import { DRAWER_TARGET, useDerivation, useDrawerContent, useFormat, useKeys } from '../../composables'
 import { displayedGroupKind } from '../../composables/groups/group-kind'
-import { useGroupTerm } from '../../composables/groups/useGroupTerm'
+import { chipText } from '../../components/groups/terms'
 import { useStable } from '../../composables/moments/useStable'
 import { EmptyState, LoadingState, Segmented, TextInput } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
 import GroupDetail from './GroupDetail.vue'
 import GroupTable from './GroupTable.vue'
+import { GROUP_ORDER_LABELS, GROUP_TAB_LABELS } from './labels'
 import MemberCards from './MemberCards.vue'
 import type { Filter } from './useGroupRows'
 
 const props = defineProps<{ clusterId: string }>()
-const { t } = useI18n()
 const [route, router, format] = [useRoute(), useRouter(), useFormat()]
 const derivation = useDerivation(() => props.clusterId)
 const totals = computed(() => derivation.value?.totals)
 const kind = computed(() => (totals.value && !derivation.value?.shards ? displayedGroupKind(totals.value) : 'data'))
-const [term, withIsr] = [useGroupTerm(), computed(() => derivation.value?.groups.find(({ isr }) => isr))]
+const withIsr = computed(() => derivation.value?.groups.find(({ isr }) => isr))
 const members = useStable(() => (derivation.value?.topology.nodes ?? []).map(({ id, name }) => ({ id, name })))
 const filter = shallowRef<Filter>({ text: '', only: null, order: 'worst' })
 const change = (part: Partial<Filter>): void => {
@@ -33,7 +33,7 @@ const chips = computed(() => [
   ),
 ])
 const orders = computed(() =>
-  (['worst', 'name'] as const).map((value) => ({ value, text: t(`groups.orders.${value}`) })),
+  (['worst', 'name'] as const).map((value) => ({ value, text: labelIn(GROUP_ORDER_LABELS, value) })),
 )
 
 const chosen = computed(() =>
@@ -44,11 +44,11 @@ useDrawerContent(chosen, () => choose(null))
 const field = useTemplateRef<{ focus(): void }>('field')
 const table = useTemplateRef<{ focus(): void }>('table')
 useKeys(
-  () => t(`groups.tabs.${kind.value}`),
+  () => labelIn(GROUP_TAB_LABELS, kind.value),
   () => [
     {
       keys: '/',
-      text: t('groups.filter'),
+      text: tr`Filter by name`,
       run: (event) => {
         event.preventDefault()
         field.value?.focus()
@@ -57,7 +57,7 @@ useKeys(
     {
       keys: 'ArrowDown',
       shown: 'ArrowUp ArrowDown Enter',
-      text: t('groups.keys'),
+      text: tr`Move between rows and open one`,
       run: (event) => {
         event.preventDefault()
         table.value?.focus()
@@ -69,7 +69,7 @@ useKeys(
 
 <template>
   <LoadingState v-if="!derivation" class="page" />
-  <EmptyState v-else-if="!totals" :title="t('groups.single')" />
+  <EmptyState v-else-if="!totals" :title="tr`This cluster has no groups at the selected time`" />
   <div v-else class="page">
     <MemberCards
       :nodes="derivation.topology.nodes"
@@ -79,7 +79,7 @@ useKeys(
       :is-unsure="derivation.margin.canLose === null || totals.conditions.unknown > 0"
     />
     <div class="bar">
-      <div class="chips" role="group" :aria-label="t('groups.chips.label')">
+      <div class="chips" role="group" :aria-label="tr`Show only`">
         <button
           v-for="{ only, count } of chips"
           :key="only ?? ''"
@@ -88,12 +88,12 @@ useKeys(
           :aria-pressed="filter.only === only"
           @click="change({ only })"
         >
-          {{ term(`chips.${only ?? 'all'}`, withIsr) }} <b>{{ format.number(count) }}</b>
+          {{ chipText(only ?? 'all', withIsr) }} <b>{{ format.number(count) }}</b>
         </button>
       </div>
       <Segmented
         :model-value="filter.order"
-        :label="t('groups.orders.label')"
+        :label="tr`Sort by`"
         :options="orders"
         @update:model-value="change({ order: $event })"
       />
@@ -102,8 +102,8 @@ useKeys(
         class="text"
         type="search"
         :model-value="filter.text"
-        :label="t('groups.filter')"
-        :placeholder="`${t('groups.filter')}  /`"
+        :label="tr`Filter by name`"
+        :placeholder="`${tr`Filter by name`}  /`"
         :maxlength="200"
         @update:model-value="change({ text: $event })"
         @enter="table?.focus()"

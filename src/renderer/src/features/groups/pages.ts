@@ -1,6 +1,8 @@
+import { t } from '#core/base'
 import { controlsIsr } from '#core/observe/groups'
 import type { FeaturePages } from '../../composables'
 import { displayedGroupKind } from '../../composables/groups/group-kind'
+import { GROUP_TAB_LABELS } from './labels'
 
 export default {
   clusterPages: [
@@ -12,7 +14,7 @@ export default {
       component: () => import('./Page.vue'),
       appliesTo: ({ derivation }) => (derivation?.totals?.total ?? 0) > 1,
       label: ({ derivation }) =>
-        derivation?.totals && !derivation.shards ? `groups.tabs.${displayedGroupKind(derivation.totals)}` : undefined,
+        derivation?.totals && !derivation.shards ? GROUP_TAB_LABELS[displayedGroupKind(derivation.totals)] : t`Groups`,
       badge: ({ derivation }) =>
         derivation?.totals && !derivation.shards
           ? {

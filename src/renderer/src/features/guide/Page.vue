@@ -2,14 +2,13 @@
 /** The manual in the window: the guide's contents beside one page of the guide or the reference. */
 import type { Token } from 'marked'
 import { nextTick, shallowRef, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { RouterLink, useRoute } from 'vue-router'
 import { EmptyState, LoadingState } from '../../ui'
+import { locale, tr } from '../../ui/i18n'
 import { CONTENTS_PAGE, headingIndexOf, languageOf, loadContents, loadPage, type ContentsGroup } from './manual'
 import { MarkdownContent } from './MarkdownContent'
 
 const props = defineProps<{ page?: string }>()
-const { t, locale } = useI18n()
 const route = useRoute()
 const article = useTemplateRef<HTMLElement>('article')
 const nav = useTemplateRef<HTMLElement>('nav')
@@ -47,8 +46,8 @@ watch(
 
 <template>
   <div class="guide">
-    <nav ref="nav" :aria-label="t('guide.title')">
-      <RouterLink class="title" :to="{ name: 'guide', params: { page: '' } }">{{ t('guide.title') }}</RouterLink>
+    <nav ref="nav" :aria-label="tr`Guide`">
+      <RouterLink class="title" :to="{ name: 'guide', params: { page: '' } }">{{ tr`Guide` }}</RouterLink>
       <div v-for="group in contents" :key="group.title" class="group" role="group" :aria-label="group.title">
         <b aria-hidden="true">{{ group.title }}</b>
         <RouterLink
@@ -60,7 +59,7 @@ watch(
       </div>
     </nav>
     <LoadingState v-if="shown === null" :rows="6" />
-    <EmptyState v-else-if="shown.tokens === null" :title="t('guide.missing')" />
+    <EmptyState v-else-if="shown.tokens === null" :title="tr`The guide has no such page`" />
     <article v-else ref="article" :lang="shown.language">
       <MarkdownContent :tokens="shown.tokens" :page="shown.page" :language="shown.language" />
     </article>

@@ -1,12 +1,12 @@
 /** Adds the guide's sections to the command palette. They are loaded when it opens. */
 import { shallowRef, watch, type Ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { useCommands } from '../../composables'
+import { locale, tr } from '../../ui/i18n'
 import type { Section } from './manual'
 
 export function useGuideCommands(isPaletteOpen: Ref<boolean>): void {
-  const [{ t, locale }, router] = [useI18n(), useRouter()]
+  const router = useRouter()
   const sections = shallowRef<readonly Section[]>([])
   watch(
     isPaletteOpen,
@@ -19,7 +19,7 @@ export function useGuideCommands(isPaletteOpen: Ref<boolean>): void {
     sections.value.map(({ page, hash, title, body }) => ({
       id: `guide.${page}${hash}`,
       text: title,
-      group: t('navigation.guide'),
+      group: tr`Guide`,
       words: body,
       ranksLast: true,
       needsQuery: true,

@@ -1,4 +1,5 @@
 import type { RouteRecordRaw } from 'vue-router'
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 /** Pages of earlier releases, and the page and section that each has become. They kept their other headings. */
@@ -27,7 +28,7 @@ export default {
       name: 'guide',
       component: () => import('./Page.vue'),
       props: true,
-      meta: { title: 'guide.title', noTime: true },
+      meta: { title: t`Guide`, noTime: true },
     },
   ],
 } satisfies FeaturePages

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The health of each member over time: traffic, lag, connections and disk, the other metrics, then a table. */
 import { computed, ref, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Info } from 'lucide-vue-next'
 import { useClusterMoment, useDerivation, useFailureFormatter, useQueryValue, useTime } from '../../composables'
 import { useMarks } from '../../composables/charts/useMarks'
@@ -15,13 +14,14 @@ import MemberLegend from '../../components/charts/MemberLegend.vue'
 import MetricChart from '../../components/charts/MetricChart.vue'
 import { useTerms } from '../../composables/state/useTerms'
 import { EmptyState, FailureNotice, LoadingState, Segmented, Tooltip } from '../../ui'
+import { labelIn, locale, tr } from '../../ui/i18n'
+import { METRIC_SCOPE_LABELS } from './labels'
 import { narrowedTo } from './one-member'
 import ValueTable from './ValueTable.vue'
 
 const props = defineProps<{ clusterId: string }>()
 /** Each colour once solid and once dashed. */
 const LINES_MAX = 14
-const { t, locale } = useI18n()
 const describeFailure = useFailureFormatter()
 const time = useTime()
 const { status, failure } = useClusterMoment(() => props.clusterId)
@@ -61,7 +61,7 @@ watch(member, () => (highlighted.value = null))
 const { marks } = useMarks(props.clusterId, metrics.range)
 const charts = computed(() =>
   metrics
-    .chartsOf(isWhole.value ? t('health.whole') : null)
+    .chartsOf(isWhole.value ? tr`Whole cluster` : null)
     .filter(({ row, isEmpty }) => unitOf(row) !== 'time' && !(isEmpty && metrics.whyNone(row) === 'not-supported')),
 )
 
@@ -72,21 +72,23 @@ watch([grid, asked], () => grid.value?.querySelector<HTMLElement>('.asked button
 
 <template>
   <div class="page">
-    <div class="bar" role="toolbar" :aria-label="t('health.toolbar')">
+    <div class="bar" role="toolbar" :aria-label="tr`Chart options`">
       <Segmented
         v-if="!member"
         v-model="scope"
-        :label="t('health.lines')"
-        :options="(['members', 'whole'] as const).map((value) => ({ value, text: t(`health.${value}`) }))"
+        :label="tr`Series`"
+        :options="
+          (['members', 'whole'] as const).map((value) => ({ value, text: labelIn(METRIC_SCOPE_LABELS, value) }))
+        "
       />
       <Segmented
         v-if="rows.some((row) => row.percentile)"
         v-model="percentile"
-        :label="t('health.percentile')"
+        :label="tr`Percentile`"
         :options="(['p50', 'p99'] as const).map((value) => ({ value, text: value }))"
       />
       <small v-if="charted.length < members.length">{{
-        t('many.charted', { n: charted.length, all: members.length })
+        tr`Lines: ${charted.length} of ${members.length} members`
       }}</small>
       <ChartSource :cluster-id="clusterId" />
       <MemberLegend v-if="!isWhole" v-model="highlighted" :members="charted" />
@@ -94,10 +96,14 @@ watch([grid, asked], () => grid.value?.querySelector<HTMLElement>('.asked button
     <FailureNotice
       v-if="status === 'unavailable'"
       :words="failure && describeFailure(failure)"
-      :title="t('page.momentUnavailable')"
+      :title="tr`No data can be shown for this time`"
     />
     <LoadingState v-if="members.length === 0 && status === 'loading'" />
-    <EmptyState v-else-if="members.length === 0" :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />
+    <EmptyState
+      v-else-if="members.length === 0"
+      :title="tr`No member has responded yet`"
+      :text="tr`Members appear here as soon as one of them responds.`"
+    />
     <template v-else>
       <div ref="grid" class="charts">
         <MetricChart
@@ -117,7 +123,7 @@ watch([grid, asked], () => grid.value?.querySelector<HTMLElement>('.asked button
       </div>
       <ValueTable class="card" :cluster-id="clusterId" :metrics="metrics" :rows="rows" />
     </template>
-    <p v-if="unreported" class="faint">{{ t('health.unreported', { names: unreported }) }}</p>
+    <p v-if="unreported" class="faint">{{ tr`Not reported by any member: ${unreported}.` }}</p>
   </div>
 </template>
 

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Each member's values at the crosshair, or at the moment shown. A cell is empty where its metric does not apply. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isUnknown } from '#core/observation'
 import { useFormat, useTime } from '../../composables'
 import { shortNames } from '../../composables/format/names'
@@ -10,6 +9,7 @@ import { useForecast } from '../../composables/metrics/useForecast'
 import { useMetricFormatter, type Cell, type useMemberMetrics } from '../../composables/metrics/useMemberMetrics'
 import { useStable } from '../../composables/moments/useStable'
 import { Button, Tooltip } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{
   clusterId: string
@@ -17,7 +17,6 @@ const props = defineProps<{
   rows: readonly MetricRow[]
 }>()
 const COLUMNS_MAX = 6
-const { t } = useI18n()
 const [format, time] = [useFormat(), useTime()]
 const { titleOf, textOf, reasonOf } = useMetricFormatter(props.clusterId)
 const { forecast, text: forecastText } = useForecast(props.clusterId)
@@ -34,17 +33,13 @@ function cellOf(
 ): { text: string; reason?: string; isHigh?: boolean } {
   if (!isUnknown(value)) return { text: text ?? textOf(row, value), isHigh }
   if (value.unknown === 'not-reported' || value.unknown === 'not-supported') return { text: '' }
-  const age = last ? t('health.old', { span: format.value.duration(time.atMs - last.x) }) : ''
+  const age = last ? tr`${format.value.duration(time.atMs - last.x)} old` : ''
   return { text: last ? (text ?? textOf(row, last.y)) : '–', reason: `${reasonOf(row, value.unknown)} ${age}` }
 }
 const quota = computed(
   () =>
     forecast.value &&
-    t('health.ofQuota', {
-      share: format.value.percent(forecast.value.used / forecast.value.quota),
-      quota: format.value.bytes(forecast.value.quota),
-      forecast: forecastText.value,
-    }),
+    tr`${format.value.percent(forecast.value.used / forecast.value.quota)} of ${format.value.bytes(forecast.value.quota)} quota; ${forecastText.value}`,
 )
 const lines = useStable(() =>
   props.rows
@@ -61,13 +56,13 @@ const lines = useStable(() =>
 </script>
 
 <template>
-  <div class="values" tabindex="0" role="group" :aria-label="t('health.title')">
-    <table :aria-label="t('health.title')">
+  <div class="values" tabindex="0" role="group" :aria-label="tr`Member health`">
+    <table :aria-label="tr`Member health`">
       <thead>
         <tr>
           <td>
             <Button v-if="count > COLUMNS_MAX" size="s" @press="page += 1">{{
-              t('health.nextMembers', { from: first + 1, to: first + names.length, count })
+              tr`Members ${first + 1} to ${first + names.length} of ${count}: show the next page`
             }}</Button>
           </td>
           <th v-for="(name, at) of shortNames(names)" :key="at" scope="col" class="end" :title="names[at]">
@@ -80,7 +75,9 @@ const lines = useStable(() =>
           <th scope="row">{{ title }} <small>{{ note }}</small></th>
           <td v-for="({ text, reason, isHigh }, at) of cells" :key="at" class="end" :class="{ high: isHigh }">
             <Tooltip v-if="reason" :text="reason"><span class="faint" tabindex="0">{{ text }}</span></Tooltip>
-            <template v-else><span v-if="isHigh" role="img" :aria-label="t('health.high')">▴</span>{{ text }}</template>
+            <template v-else
+              ><span v-if="isHigh" role="img" :aria-label="tr`above threshold`">▴</span>{{ text }}</template
+            >
           </td>
         </tr>
       </tbody>

@@ -1,8 +1,11 @@
+import { t } from '#core/base'
 import type { ClusterPage, FeaturePages } from '../../composables'
+import { PAGE_VIEW_LABELS } from '../../composables/labels/navigation'
 import type { MemberView } from '../../composables/navigation/pages'
 
 const memberView = (name: MemberView): Omit<ClusterPage, 'order' | 'component'> => ({
   name,
+  label: PAGE_VIEW_LABELS[name],
   path: `health/${name}`,
   tab: 'health',
   hasMemberFilter: true,
@@ -14,8 +17,8 @@ export default {
     {
       name: 'health',
       isRecorded: true,
-      tabLabel: 'shell.tabs.health',
-      label: () => 'activity.title',
+      tabLabel: t`Health`,
+      label: t`Activity`,
       order: 30,
       hasMemberFilter: true,
       component: () => import('./activity/Page.vue'),
@@ -27,6 +30,7 @@ export default {
     { ...memberView('parameters'), order: 33, component: () => import('./parameters/Page.vue') },
     {
       name: 'metrics',
+      label: t`All metrics`,
       isRecorded: true,
       path: 'health/metrics',
       tab: 'health',

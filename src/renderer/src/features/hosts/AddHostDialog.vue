@@ -1,18 +1,17 @@
 <script setup lang="ts">
 /** A host is added with what runs on it: members of an attached cluster, engines to attach, or a managed cluster. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { MemberOnHost } from '#contract/hosts'
 import EngineDiscovery from '../../components/engines/EngineDiscovery.vue'
 import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
 import { useClusters, useConsole, useRequest } from '../../composables'
 import { Button, Dialog, Field, TextInput } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const SUGGESTIONS_MAX = 12
 const props = defineProps<{ members: readonly MemberOnHost[] }>()
 const emit = defineEmits<{ close: [] }>()
-const { t } = useI18n()
 const [client, clusters, router] = [useConsole(), useClusters(), useRouter()]
 const entered = ref('')
 const host = computed(() => entered.value.trim())
@@ -30,17 +29,17 @@ const withoutAccess = computed(() =>
 </script>
 
 <template>
-  <Dialog :open="true" :width-px="640" :title="t('hosts.add.title')" @update:open="emit('close')">
+  <Dialog :open="true" :width-px="640" :title="tr`Add host`" @update:open="emit('close')">
     <div class="q-stack">
-      <h3 v-if="withoutAccess.length">{{ t('hosts.add.attached') }}</h3>
+      <h3 v-if="withoutAccess.length">{{ tr`The hosts of an attached cluster` }}</h3>
       <div v-for="{ id, name } of withoutAccess" :key="id" class="q-row cluster" role="group" :aria-label="name">
         {{ name }}<HostAccessButton :cluster-id="id" size="s" @saved="emit('close')" />
       </div>
-      <h3>{{ t('hosts.add.other') }}</h3>
-      <Field :label="t('operations.services.host')" :hint="t('operations.services.hints.host')"
+      <h3>{{ tr`A host with clusters to attach` }}</h3>
+      <Field :label="tr`SSH host`" :hint="tr`The host name as you would pass it to ssh.`"
         ><TextInput v-model="entered" mono
       /></Field>
-      <div v-if="suggestions?.length" class="q-row" role="group" :aria-label="t('hosts.add.known')">
+      <div v-if="suggestions?.length" class="q-row" role="group" :aria-label="tr`From your SSH configuration`">
         <Button v-for="{ name } of suggestions" :key="name" size="s" @press="entered = name">{{ name }}</Button>
       </div>
       <EngineDiscovery
@@ -51,9 +50,9 @@ const withoutAccess = computed(() =>
       />
     </div>
     <template #foot>
-      <Button @press="router.push({ name: 'create', query: { on: 'hosts' } })">{{ t('hosts.page.create') }}</Button>
-      <Button @press="router.push('/adopt')">{{ t('hosts.takeUp.title') }}</Button>
-      <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>
+      <Button @press="router.push({ name: 'create', query: { on: 'hosts' } })">{{ tr`New cluster on hosts` }}</Button>
+      <Button @press="router.push('/adopt')">{{ tr`Adopt a cluster` }}</Button>
+      <Button @press="emit('close')">{{ tr`Cancel` }}</Button>
     </template>
   </Dialog>
 </template>

@@ -3,18 +3,17 @@
  * The connection trace of a host: hops from left to right, steps from top to bottom, and a remedy for the failed step.
  */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { CircleCheck, RotateCw, SquareX, TriangleAlert } from 'lucide-vue-next'
 import type { UsedHost } from '#contract/hosts'
 import { localize, textOf } from '#core/base'
-import { useTranslation, useAccess, useConsole, useFailureFormatter, useToasts } from '../../composables'
+import { useAccess, useConsole, useFailureFormatter, useToasts } from '../../composables'
 import { Button, CopyButton } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
+import { HOST_STEP_LABELS } from './labels'
 import { failureOf, reportOf, type Hop, type HostState } from './model'
 
 const props = defineProps<{ host: UsedHost; hops: readonly Hop[]; state: HostState }>()
 const access = useAccess()
-const { t } = useI18n()
-const translate = useTranslation()
 const client = useConsole()
 const describeFailure = useFailureFormatter()
 const toasts = useToasts()
@@ -35,7 +34,7 @@ const steps = computed(() =>
 async function retry(): Promise<void> {
   const { name, sshConfig } = props.host
   const result = await client.call('hosts.retry', { name, ...(sshConfig !== undefined && { sshConfig }) })
-  if (!result.ok) toasts.fail(t('hosts.page.notTried'), result.error)
+  if (!result.ok) toasts.fail(tr`Could not start the connection`, result.error)
 }
 </script>
 
@@ -56,7 +55,7 @@ async function retry(): Promise<void> {
       </thead>
       <tbody>
         <tr v-for="{ step, at } of steps" :key="step">
-          <th scope="row">{{ t(`hosts.steps.${step}`) }}</th>
+          <th scope="row">{{ labelIn(HOST_STEP_LABELS, step) }}</th>
           <td v-for="hop of hops" :key="hop.name" :class="hop.cells[at]?.state">
             <ul>
               <li
@@ -69,34 +68,38 @@ async function retry(): Promise<void> {
                   v-if="said.ok || said.code !== null || said.hint !== null"
                   :size="13"
                   aria-hidden="true"
-                />{{ said.keyChange ? t('hosts.page.keys.changed') : translate(textOf(said, 'text')) }}
+                />{{
+                  said.keyChange
+                    ? tr`The host key has changed. Login was not attempted.`
+                    : translate(textOf(said, 'text'))
+                }}
                 <template v-if="said.code === null">{{ translate(textOf(said, 'hint')) }}</template>
               </li>
             </ul>
-            <span v-if="hop.cells[at]?.state === 'untried'" class="faint">{{ t('hosts.page.untried') }}</span>
+            <span v-if="hop.cells[at]?.state === 'untried'" class="faint">{{ tr`Not attempted` }}</span>
           </td>
         </tr>
       </tbody>
     </table>
     <dl v-if="keys" class="keys">
-      <dt>{{ t('hosts.page.keys.shown') }}</dt>
+      <dt>{{ tr`Presented key` }}</dt>
       <dd class="mono shown">{{ keys.presented }}</dd>
-      <dt>{{ t('hosts.page.keys.known') }}</dt>
+      <dt>{{ tr`Known key` }}</dt>
       <dd class="mono">{{ keys.known }}</dd>
-      <dt>{{ t('hosts.page.keys.where') }}</dt>
+      <dt>{{ tr`Recorded in` }}</dt>
       <dd lang="en">{{ keys.where }}</dd>
     </dl>
     <p v-if="failure" class="todo">
-      <b>{{ t('hosts.page.todo') }}</b> {{ failure.hint }}
+      <b>{{ tr`What to do:` }}</b> {{ failure.hint }}
       <small v-if="failure.detail" lang="en">{{ failure.detail }}</small>
     </p>
     <div class="q-row">
       <Button v-if="state !== 'reached' && access.canAll('operate')" size="s" @press="retry"
         ><template #icon><RotateCw :size="13" aria-hidden="true" /></template
-        >{{ t(state === 'idle' ? 'hosts.page.connect' : 'hosts.page.retry') }}</Button
+        >{{ state === 'idle' ? tr.context('hosts')`Connect` : tr`Try again` }}</Button
       >
-      <CopyButton :text="() => reportOf(hops)" :label="t('hosts.page.copy')" />
-      <small v-if="host.transport">{{ t('hosts.page.transport', { transport: host.transport }) }}</small>
+      <CopyButton :text="() => reportOf(hops)" :label="tr`Copy the trace`" />
+      <small v-if="host.transport">{{ tr`Connected via ${host.transport}` }}</small>
     </div>
   </div>
 </template>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** What the loss of each failure domain does, and what that of the selected ones together does to each cluster. */
 import { computed, shallowRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { Impact } from '#contract/placement'
 import { ok } from '#core/base'
 import {
@@ -16,12 +15,13 @@ import {
 } from '../../composables'
 import { Button, Checkbox, DataTable, Panel, type Column } from '../../ui'
 import { useInterval } from '../../ui/clock'
+import { labelIn, tr } from '../../ui/i18n'
+import { IMPACT_LEVEL_LABELS, IMPACT_OUTCOME_LABELS } from './labels'
 import type { DomainRow } from './model'
 import { REFRESH_MS } from './useDomains'
 
 const ROWS_MAX = 100
 const props = defineProps<{ rows: readonly DomainRow[] }>()
-const { t } = useI18n()
 const access = useAccess()
 const client = useConsole()
 const clusters = useClusters()
@@ -51,62 +51,58 @@ function planLeaderChange({ clusterId, operation, leaderChanges: [change] }: Imp
     operations.plan(clusterId, operation, { to: change.toId, ...(change.group !== null && { group: change.group }) })
 }
 const columns = computed((): Column<DomainRow>[] => [
-  { id: 'domain', text: t('hosts.impact.columns.domain') },
-  { id: 'level', text: t('hosts.impact.columns.level'), value: (row) => t(`hosts.impact.levels.${row.level}`) },
-  { id: 'members', text: t('hosts.impact.columns.members'), align: 'end', value: (row) => row.members },
-  { id: 'alone', text: t('hosts.impact.columns.alone') },
+  { id: 'domain', text: tr`Domain` },
+  { id: 'level', text: tr.context('hosts')`Level`, value: (row) => labelIn(IMPACT_LEVEL_LABELS, row.level) },
+  { id: 'members', text: tr.context('hosts')`Members`, align: 'end', value: (row) => row.members },
+  { id: 'alone', text: tr`If it alone goes down` },
 ])
 </script>
 
 <template>
   <div class="domains">
-    <Panel flush :heading="t('hosts.impact.domains')" :note="t('hosts.impact.prediction')">
-      <DataTable
-        :label="t('hosts.impact.domains')"
-        :rows="shown"
-        :columns="columns"
-        :row-key="(row) => `${row.level} ${row.name}`"
-      >
+    <Panel flush :heading="tr`What if`" :note="tr`A prediction, not the current state`">
+      <DataTable :label="tr`What if`" :rows="shown" :columns="columns" :row-key="(row) => `${row.level} ${row.name}`">
         <template #cell-domain="{ row: { name } }">
           <Checkbox :label="name" :model-value="selected.includes(name)" @update:model-value="select(name, $event)" />
         </template>
         <template #cell-alone="{ row }">
           <template v-if="row.outcome">
-            {{ t(`hosts.impact.outcomes.${row.outcome}`)
+            {{ labelIn(IMPACT_OUTCOME_LABELS, row.outcome)
             }}<span class="faint clusters">{{ namesOf(row.clusterIds) }}</span>
           </template>
-          <span v-else class="faint">{{ t('hosts.impact.notAssessed') }}</span>
+          <span v-else class="faint">{{ tr`Select to assess` }}</span>
         </template>
       </DataTable>
-      <p v-if="rows.length > ROWS_MAX" class="faint">{{ t('hosts.impact.more', { n: rows.length - ROWS_MAX }) }}</p>
+      <p v-if="rows.length > ROWS_MAX" class="faint">
+        {{ tr`${rows.length - ROWS_MAX} more. Filter by name to find them.` }}
+      </p>
     </Panel>
-    <Panel
-      flush
-      :heading="
-        value?.names.length ? t('hosts.impact.title', { names: value.names.join(', ') }) : t('hosts.impact.whatIf')
-      "
-    >
+    <Panel flush :heading="value?.names.length ? tr`Impact of losing ${value.names.join(', ')} now` : tr`Impact`">
       <template v-if="selected.length" #tools
-        ><Button size="s" @press="selected = []">{{ t('hosts.impact.clear') }}</Button></template
+        ><Button size="s" @press="selected = []">{{ tr`Clear selection` }}</Button></template
       >
       <p v-if="failure" role="alert">{{ failureTextWithDetail(formatFailure(failure)) }}</p>
-      <p v-else-if="!value?.names.length" class="faint">{{ t('hosts.impact.hint') }}</p>
+      <p v-else-if="!value?.names.length" class="faint">
+        {{ tr`Select failure domains to see what would happen to each cluster if they went down together.` }}
+      </p>
       <div v-else aria-live="polite">
         <article v-for="impact of affected" :key="impact.clusterId">
           <strong>{{ impact.clusterName }}</strong>
-          <span>{{ t(`hosts.impact.outcomes.${impact.outcome}`) }}</span>
+          <span>{{ labelIn(IMPACT_OUTCOME_LABELS, impact.outcome) }}</span>
           <span class="why">{{ formatMessage(impact.sentence) }}</span>
           <Button
             v-if="impact.operation && access.can('operate', impact.clusterId)"
             size="s"
             @press="planLeaderChange(impact)"
-            >{{ t('hosts.impact.switchOver', { name: impact.leaderChanges[0]?.to }) }}</Button
+            >{{ tr`Plan a switchover to ${impact.leaderChanges[0]?.to ?? ''}` }}</Button
           >
         </article>
         <p v-if="unaffectedCount" class="faint">
-          {{ t('hosts.impact.unaffected', { n: unaffectedCount }, unaffectedCount) }}
+          {{ unaffectedCount === 1 ? tr`1 cluster is unaffected.` : tr`${unaffectedCount} clusters are unaffected.` }}
         </p>
-        <p v-if="clusters.list?.some(({ site }) => site)" class="faint">{{ t('hosts.impact.sites') }}</p>
+        <p v-if="clusters.list?.some(({ site }) => site)" class="faint">
+          {{ tr`Clusters at other sites are not included. Each site’s server assesses its own clusters.` }}
+        </p>
       </div>
     </Panel>
   </div>

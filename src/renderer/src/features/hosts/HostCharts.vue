@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Charts the metrics of a host over time, with a shared time axis and crosshair. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { Metric, SeriesPoints } from '#contract/history'
 import { HOSTS_HISTORY_ID } from '#contract/hosts'
 import { useFailureFormatter, useFormat, useTime } from '../../composables'
@@ -11,9 +10,10 @@ import type { ScaleUnit } from '../../composables/charts/scale'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
 import { useSeries } from '../../composables/charts/useSeries'
 import { FailureNotice } from '../../ui'
+import { findLabel, tr } from '../../ui/i18n'
+import { HOST_CHART_LABELS } from './labels'
 
 const props = withDefaults(defineProps<{ name: string; historyId?: string }>(), { historyId: HOSTS_HISTORY_ID })
-const { t } = useI18n()
 const format = useFormat()
 const time = useTime()
 const describeFailure = useFailureFormatter()
@@ -89,7 +89,7 @@ const charts = computed(() =>
         .filter(({ key }) => key.metric === id)
         .map((each, volume) => ({
           id: `${id}${each.key.peerId ?? ''}`,
-          label: each.key.peerId ?? t(`hosts.page.charts.${id}`),
+          label: each.key.peerId ?? findLabel(HOST_CHART_LABELS, id) ?? id,
           colour: i + volume + 1,
           dashed: i === 1,
           points: peaksOf(magnitudeOf(each)),
@@ -100,19 +100,19 @@ const charts = computed(() =>
 </script>
 
 <template>
-  <section class="history" :aria-label="t('hosts.page.charts.title', { name })">
-    <h2 class="whole">{{ t('hosts.page.charts.title', { name }) }}</h2>
+  <section class="history" :aria-label="tr`History of ${name}`">
+    <h2 class="whole">{{ tr`History of ${name}` }}</h2>
     <FailureNotice
       v-if="failure"
       class="whole"
       :words="describeFailure(failure)"
-      :title="t('replication.historyUnavailable')"
+      :title="tr`Could not load the lag history`"
     />
-    <p v-else-if="series?.length === 0" class="whole faint">{{ t('hosts.page.charts.none') }}</p>
+    <p v-else-if="series?.length === 0" class="whole faint">{{ tr`No data in this time range.` }}</p>
     <div v-for="{ id, lines, unit, ceiling, text } of charts" :key="id" class="chart">
-      <h3>{{ t(`hosts.page.charts.${id}`) }}</h3>
+      <h3>{{ findLabel(HOST_CHART_LABELS, id) ?? id }}</h3>
       <TimeChart
-        :label="t(`hosts.page.charts.${id}`)"
+        :label="findLabel(HOST_CHART_LABELS, id) ?? id"
         :series="lines"
         :from-ms="range.fromMs"
         :to-ms="range.toMs"
@@ -121,7 +121,7 @@ const charts = computed(() =>
         :ceiling-at-least="ceiling"
         :unit="unit"
         :format-value="text"
-        :no-value-text="t('page.noValue')"
+        :no-value-text="tr`not measured`"
         @seek="time.goTo"
       />
     </div>

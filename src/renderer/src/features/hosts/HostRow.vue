@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** One host: its state, members and metrics. When expanded, it shows its charts, or why it cannot be reached. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { ChevronRight, Crown } from 'lucide-vue-next'
 import { isUnknown, unknown } from '#core/observation'
@@ -10,12 +9,15 @@ import EngineDiscovery from '../../components/engines/EngineDiscovery.vue'
 import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
 import MaintenanceButton from '../../components/maintenance/MaintenanceButton.vue'
 import { useAccess, useClusters, useFormat, useHosts, useMessageFormatter, useSystem, useTime } from '../../composables'
+import { FAILURE_TEXTS } from '../../composables/failure/labels'
 import { FormattedNumber } from '../../ui'
+import { findLabel, labelIn, tr } from '../../ui/i18n'
 import ConditionMark from './ConditionMark.vue'
 import ConnectionTraceTable from './ConnectionTraceTable.vue'
 import HostCharts from './HostCharts.vue'
 import HostFacts from './HostFacts.vue'
 import HostZone from './HostZone.vue'
+import { HOST_CONDITION_LABELS, HOST_MEMBER_LABELS, sshStateLabels } from './labels'
 import { failureOf, hopsOf, type Condition, type HostState, type Machine } from './model'
 import UsageBar from './UsageBar.vue'
 
@@ -28,8 +30,6 @@ const props = defineProps<{
   columns: number
 }>()
 const emit = defineEmits<{ toggle: [] }>()
-const i18n = useI18n()
-const { t } = i18n
 const access = useAccess()
 const clusters = useClusters()
 const hosts = useHosts()
@@ -45,11 +45,11 @@ const zone = computed(
 )
 const hops = computed(() => hopsOf([...(host.value?.via ?? []), props.machine.name], hosts.ways))
 const sshText = computed(() => {
+  if (props.ssh === null) return ''
   const code = props.ssh === 'failed' ? failureOf(hops.value)?.code : null
-  if (code && i18n.te(`failures.${code}.text`, 'en')) return t(`failures.${code}.text`).replace(/[.。]$/, '')
-  return t(`hosts.page.states.${props.ssh}`, {
-    span: format.value.duration(time.nowMs - (host.value?.heardAtMs ?? time.nowMs)),
-  })
+  const failure = code && findLabel(FAILURE_TEXTS, code)
+  if (failure) return failure.replace(/[.。]$/, '')
+  return labelIn(sshStateLabels(format.value.duration(time.nowMs - (host.value?.heardAtMs ?? time.nowMs))), props.ssh)
 })
 /** Null unless the host responds, because the last values are stale. */
 const metrics = computed(() => (props.ssh === 'reached' ? host.value?.figures : null))
@@ -80,11 +80,11 @@ const routed = computed(() =>
     </th>
     <td class="zone">{{ zone }}</td>
     <td>
-      <ConditionMark :condition="condition">{{ t(`hosts.page.conditions.${condition}`) }}</ConditionMark>
+      <ConditionMark :condition="condition">{{ labelIn(HOST_CONDITION_LABELS, condition) }}</ConditionMark>
       <p v-if="ssh && ssh !== 'reached'" class="faint">
         {{ sshText
         }}<button v-if="ssh === 'failed' || ssh === 'silent'" type="button" class="why" @click="emit('toggle')">
-          {{ t('hosts.page.why') }}
+          {{ tr`Why?` }}
         </button>
       </p>
       <p v-else-if="alert" class="faint">{{ formatMessage(alert) }}</p>
@@ -98,20 +98,20 @@ const routed = computed(() =>
           :to="{ name: 'topology', params: { clusterId } }"
         >
           <span class="cluster">{{ clusters.byId(clusterId)?.name }}</span> {{ name }}
-          <Crown v-if="isLeader" :size="12" role="img" aria-hidden="false" :aria-label="t('hosts.page.leader')" />
+          <Crown v-if="isLeader" :size="12" role="img" aria-hidden="false" :aria-label="tr`Primary or leader`" />
           <span v-if="state !== 'up'" class="cluster">{{
-            t(`hosts.page.members.${isHostUnreachable ? 'unreachable' : state}`)
+            isHostUnreachable ? tr`unreachable` : labelIn(HOST_MEMBER_LABELS, state)
           }}</span>
         </RouterLink>
-        <span v-if="routed?.length" class="faint">{{ t('hosts.page.jump', { names: routed.join(', ') }) }}</span>
+        <span v-if="routed?.length" class="faint">{{ tr`Jump host for ${routed.join(', ')}` }}</span>
         <HostAccessButton v-if="withoutAccess" :key="withoutAccess" :cluster-id="withoutAccess" size="s" />
       </div>
     </td>
     <td class="cpu">
-      <FormattedNumber :label="t('hosts.page.columns.cpu')" :value="isUnknown(cpu) ? cpu : format.percent(cpu)" />
+      <FormattedNumber :label="tr`CPU`" :value="isUnknown(cpu) ? cpu : format.percent(cpu)" />
     </td>
-    <td class="memory"><UsageBar :label="t('hosts.page.columns.memory')" :space="metrics?.memory ?? missing" /></td>
-    <td class="disk"><UsageBar :label="t('hosts.page.columns.disk')" :space="disk" warns /></td>
+    <td class="memory"><UsageBar :label="tr`Memory`" :space="metrics?.memory ?? missing" /></td>
+    <td class="disk"><UsageBar :label="tr`Data disk`" :space="disk" warns /></td>
     <td class="actions"><MaintenanceButton v-if="machine.members.length" :host="machine.name" /></td>
   </tr>
   <tr v-if="opened && host && ssh">
@@ -131,7 +131,7 @@ const routed = computed(() =>
           "
         />
         <details v-if="ssh === 'reached'" class="q-fold">
-          <summary>{{ t('hosts.page.connection') }}</summary>
+          <summary>{{ tr`SSH connection` }}</summary>
           <ConnectionTraceTable :host="host" :hops="hops" :state="ssh" />
         </details>
       </div>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Assigns the failure domains of each member. A field is saved on Enter or blur; an empty one shows its default. */
 import { computed, reactive, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { DOMAIN_CHARACTERS_MAX, DOMAIN_LEVELS, type DomainLevel } from '#core/observation'
 import DeclaredNote from '../../components/config/DeclaredNote.vue'
 import {
@@ -14,9 +13,10 @@ import {
   useToasts,
 } from '../../composables'
 import { DataTable, FailureNotice, TextInput } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { LOCATION_LABELS } from './labels'
 
 const props = defineProps<{ clusterId: string }>()
-const { t } = useI18n()
 const client = useConsole()
 const access = useAccess()
 const clusters = useClusters()
@@ -35,7 +35,7 @@ watch(
   { immediate: true },
 )
 const columns = computed(() =>
-  ['name', ...DOMAIN_LEVELS].map((id) => ({ id, text: t(`resources.labels.members.${id}`) })),
+  (['name', ...DOMAIN_LEVELS] as const).map((id) => ({ id, text: labelIn(LOCATION_LABELS, id) })),
 )
 
 /** By level and member, so that saving one field does not reset what is being typed in the next. */
@@ -44,7 +44,7 @@ async function save(nodeId: string, level: DomainLevel): Promise<void> {
   const name = drafts.get(level + nodeId)?.trim() || null
   const saved = await client.call('placement.set', { clusterId: props.clusterId, nodeId, [level]: name })
   if (saved.ok) members.value = saved.value
-  else toasts.fail(t('settings.saveFailed'), saved.error)
+  else toasts.fail(tr`Could not save the setting`, saved.error)
 }
 </script>
 
@@ -52,12 +52,12 @@ async function save(nodeId: string, level: DomainLevel): Promise<void> {
   <div class="q-stack">
     <DeclaredNote v-if="clusters.isDeclared(clusterId)" />
     <FailureNotice v-if="failure" :words="describe(failure)" />
-    <DataTable :label="t('hosts.page.locations')" :rows="members ?? []" :columns="columns" :row-key="({ id }) => id">
+    <DataTable :label="tr`Member locations`" :rows="members ?? []" :columns="columns" :row-key="({ id }) => id">
       <template #cell-name="{ row }">{{ row.name }}</template>
       <template v-for="level of DOMAIN_LEVELS" :key="level" #[`cell-${level}`]="{ row }">
         <TextInput
           :model-value="drafts.get(level + row.id) ?? row.assigned[level] ?? ''"
-          :label="`${t(`resources.labels.members.${level}`)}: ${row.name}`"
+          :label="`${labelIn(LOCATION_LABELS, level)}: ${row.name}`"
           :placeholder="row.assigned[level] ? '' : (row.location[level] ?? '')"
           :maxlength="DOMAIN_CHARACTERS_MAX"
           :disabled="!isEditable"

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Hosts: their state and members now, their maintenance, and apart from that, what their loss would do. */
 import { computed, ref, shallowRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Plus } from 'lucide-vue-next'
 import { useRoute, useRouter } from 'vue-router'
 import type { UsedHost } from '#contract/hosts'
@@ -20,16 +19,17 @@ import {
 import { useMaintenance } from '../../composables/maintenance/useMaintenance'
 import { Button, EmptyState, LoadingState, Panel, TextInput } from '../../ui'
 import { useInterval } from '../../ui/clock'
+import { labelIn, tr } from '../../ui/i18n'
 import AddHostDialog from './AddHostDialog.vue'
 import ConditionMark from './ConditionMark.vue'
 import DomainImpact from './DomainImpact.vue'
 import HostRow from './HostRow.vue'
+import { HOST_COLUMN_LABELS, hostCountLabels } from './labels'
 import LocationsDialog from './LocationsDialog.vue'
 import { conditionOf, CONDITIONS, machinesOf, stateOf, type Condition } from './model'
 import { REFRESH_MS, useDomains } from './useDomains'
 
 const COLUMNS = ['host', 'zone', 'state', 'members', 'cpu', 'memory', 'disk', 'actions'] as const
-const { t } = useI18n()
 const access = useAccess()
 const alerts = useAlerts()
 const client = useConsole()
@@ -124,10 +124,10 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
 <template>
   <div class="page">
     <header class="head">
-      <h1>{{ t('hosts.page.title') }}</h1>
+      <h1>{{ tr`Hosts` }}</h1>
       <p v-if="rows.length" class="sentence" role="status">
         <ConditionMark v-for="{ condition, n } of counts" :key="condition" :condition="condition">{{
-          t(`hosts.page.counts.${condition}`, { n })
+          labelIn(hostCountLabels(n), condition)
         }}</ConditionMark>
       </p>
       <TextInput
@@ -135,31 +135,35 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
         v-model="filter"
         class="filter"
         type="search"
-        :label="t('hosts.page.filter')"
-        :placeholder="t('hosts.page.filter')"
+        :label="tr`Host, address or member`"
+        :placeholder="tr`Host, address or member`"
         @keydown.esc="filter = ''"
       />
       <Button v-if="clusters.list?.length" @press="router.replace({ query: { locations: '' } })"
-        >{{ t('hosts.page.locations') }}…</Button
+        >{{ tr`Member locations` }}…</Button
       >
       <Button v-if="rows.length && access.canAll('admin')" variant="primary" @press="isAdding = true"
-        ><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('hosts.add.open') }}</Button
+        ><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ tr`Add host…` }}</Button
       >
     </header>
-    <p v-if="!time.isLive && (rows.length || domains.length)"><strong>{{ t('hosts.page.present') }}</strong></p>
+    <p v-if="!time.isLive && (rows.length || domains.length)">
+      <strong>{{ tr`This table shows live data. Open a host to see its charts at the selected time.` }}</strong>
+    </p>
     <LoadingState v-if="used === null || members === null" />
-    <EmptyState v-else-if="filter && shown.length + shownDomains.length === 0" :title="t('hosts.page.nothingFits')"
-      ><Button @press="filter = ''">{{ t('hosts.page.all') }}</Button></EmptyState
+    <EmptyState v-else-if="filter && shown.length + shownDomains.length === 0" :title="tr`No host matches the filter`"
+      ><Button @press="filter = ''">{{ tr`Show all` }}</Button></EmptyState
     >
     <Panel v-else-if="shown.length > 0" flush>
       <table @keydown.down="moveFocus($event, 1)" @keydown.up="moveFocus($event, -1)">
         <caption class="visually-hidden">
-          {{ t('hosts.page.title') }}
+          {{ tr`Hosts` }}
         </caption>
         <thead>
           <tr>
             <th v-for="column of COLUMNS" :key="column" scope="col" :class="column">
-              <span :class="{ 'visually-hidden': column === 'actions' }">{{ t(`hosts.page.columns.${column}`) }}</span>
+              <span :class="{ 'visually-hidden': column === 'actions' }">{{
+                labelIn(HOST_COLUMN_LABELS, column)
+              }}</span>
             </th>
           </tr>
         </thead>
@@ -175,17 +179,19 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
         </tbody>
       </table>
     </Panel>
-    <p v-if="shown.length" class="faint note">{{ t('hosts.page.note') }}</p>
+    <p v-if="shown.length" class="faint note">
+      {{
+        tr`Hosts are polled every 5 s over SSH, without an agent. “Data disk” is the fullest volume that holds data or logs.`
+      }}
+    </p>
     <MaintenanceCard v-for="each of maintenance.shown" :key="each.id" :maintenance="each" />
     <DomainImpact v-if="domains.length" v-show="shownDomains.length" :rows="shownDomains" />
     <EmptyState
       v-if="used && members && rows.length === 0"
-      :title="t('hosts.page.none')"
-      :text="t('hosts.page.noneHint')"
+      :title="tr`No hosts yet`"
+      :text="tr`Give Quorate SSH access to a member’s host to monitor the host’s volumes and read its logs.`"
     >
-      <Button v-if="access.canAll('admin')" variant="primary" @press="isAdding = true">{{
-        t('hosts.add.open')
-      }}</Button>
+      <Button v-if="access.canAll('admin')" variant="primary" @press="isAdding = true">{{ tr`Add host…` }}</Button>
     </EmptyState>
     <LocationsDialog v-if="located !== undefined" :cluster-id="located" @close="router.replace({ query: {} })" />
     <AddHostDialog v-if="isAdding" :members="members ?? []" @close="isAdding = false" />

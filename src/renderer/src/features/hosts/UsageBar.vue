@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** Shows the usage of a resource as a bar and a percentage. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { shareOf, type Space } from '#core/host'
 import { isUnknown, knownOr, type Measured } from '#core/observation'
 import { useFormat } from '../../composables'
 import { FormattedNumber } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{
   label: string
@@ -13,16 +13,14 @@ const props = defineProps<{
   /** Whether high usage is highlighted as a warning. */ warns?: boolean
 }>()
 const FULL_SHARE = 0.9
-const { t } = useI18n()
 const format = useFormat()
 const share = computed(() => knownOr(shareOf(props.space), null))
 const title = computed(() =>
   isUnknown(props.space)
     ? undefined
-    : t('hosts.page.space', {
-        used: format.value.bytes(props.space.usedBytes),
-        total: format.value.bytes(props.space.totalBytes),
-      }),
+    : tr.context(
+        'hosts',
+      )`${format.value.bytes(props.space.usedBytes)} of ${format.value.bytes(props.space.totalBytes)}`,
 )
 </script>
 

@@ -1,8 +1,9 @@
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
   routes: [
-    { path: '/hosts', name: 'hosts', component: () => import('./Page.vue'), meta: { title: 'hosts.page.title' } },
+    { path: '/hosts', name: 'hosts', component: () => import('./Page.vue'), meta: { title: t`Hosts` } },
     {
       path: '/clusters/:clusterId/settings/locations',
       redirect: ({ params }) => ({ path: '/hosts', query: { locations: params['clusterId'] } }),
@@ -14,7 +15,7 @@ export default {
       path: 'hosts',
       order: 60,
       isRecorded: true,
-      label: () => 'shell.rail.hosts',
+      label: t`Hosts`,
       appliesTo: ({ recording }) => Boolean(recording?.hosts.length),
       component: () => import('./RecordedHosts.vue'),
     },

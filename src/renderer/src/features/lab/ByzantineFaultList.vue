@@ -1,11 +1,12 @@
 <script setup lang="ts">
 /** Selects the behaviour of each member of a PBFT cluster: honest, or one of the Byzantine faults. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { BEHAVIOURS, type Behaviour } from '#contract/agent'
 import type { ActiveFault } from '#contract/managed'
 import { failuresTolerated } from '#core/observe'
 import { Button, Notice, Select } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { BEHAVIOUR_HINTS, BEHAVIOUR_LABELS } from './labels'
 
 const props = defineProps<{
   members: readonly { readonly id: string; readonly name: string }[]
@@ -15,7 +16,6 @@ const props = defineProps<{
   disabled: boolean
 }>()
 const emit = defineEmits<{ lie: [nodeId: string, behaviour: Behaviour]; trust: [nodeId: string] }>()
-const { t } = useI18n()
 const lies = computed(
   () =>
     new Map(props.faults.flatMap(({ fault }) => (fault.kind === 'lying' ? [[fault.nodeId, fault.lie] as const] : []))),
@@ -27,38 +27,46 @@ const counts = computed(() => ({
   f: tolerated.value,
   voters: props.members.length,
 }))
-const options = computed(() => BEHAVIOURS.map((value) => ({ value, text: t(`lab.lies.behaviours.${value}`) })))
+const options = computed(() => BEHAVIOURS.map((value) => ({ value, text: labelIn(BEHAVIOUR_LABELS, value) })))
 </script>
 
 <template>
-  <div class="liars" role="group" :aria-label="t('lab.lies.heading')">
+  <div class="liars" role="group" :aria-label="tr`Byzantine members`">
     <ul>
-      <li v-for="member of members" :key="member.id" :title="t(`lab.lies.hints.${behaviourOf(member.id)}`)">
+      <li v-for="member of members" :key="member.id" :title="labelIn(BEHAVIOUR_HINTS, behaviourOf(member.id))">
         {{ member.name }}
         <Select
           size="s"
           :model-value="behaviourOf(member.id)"
-          :label="t('lab.lies.of', { name: member.name })"
+          :label="tr`Behaviour of ${member.name}`"
           :options="options"
           :disabled="disabled || busy.has(`lie:${member.id}`)"
           @update:model-value="emit('lie', member.id, $event)"
         />
         <p v-if="proven.includes(member.id)" class="proven">
-          {{ t('lab.lies.proven') }}
+          {{ tr`Proven Byzantine.` }}
           <Button
             size="s"
             :disabled="disabled"
             :busy="busy.has(`trust:${member.id}`)"
             @press="emit('trust', member.id)"
-            >{{ t('lab.lies.trust', { name: member.name }) }}</Button
+            >{{ tr`Trust ${member.name} again` }}</Button
           >
         </p>
       </li>
     </ul>
-    <Notice v-if="counts.liars > tolerated" severity="critical">{{ t('lab.lies.tooMany', counts) }}</Notice>
+    <Notice v-if="counts.liars > tolerated" severity="critical">{{
+      tr`${counts.liars} of ${counts.voters} members are Byzantine, but the cluster tolerates only ${counts.f}: no guarantee holds.`
+    }}</Notice>
     <p v-else class="faint">
-      {{ t('lab.lies.tolerated', counts, counts.liars) }}
-      {{ [...new Set(lies.values())].map((lie) => t(`lab.lies.hints.${lie}`)).join(' ') }}
+      {{
+        counts.liars === 0
+          ? tr`None of ${counts.voters} members is Byzantine; the cluster tolerates ${counts.f}.`
+          : counts.liars === 1
+            ? tr`1 of ${counts.voters} members is Byzantine; the cluster tolerates ${counts.f}.`
+            : tr`${counts.liars} of ${counts.voters} members are Byzantine; the cluster tolerates ${counts.f}.`
+      }}
+      {{ [...new Set(lies.values())].map((lie) => labelIn(BEHAVIOUR_HINTS, lie)).join(' ') }}
     </p>
   </div>
 </template>

@@ -3,49 +3,47 @@
  * Lists the numbered faults: the impact in large type, the injected fault in small type, and an undo button while it is
  * active.
  */
-import { useI18n } from 'vue-i18n'
 import { Undo2 } from 'lucide-vue-next'
 import type { Incident } from '#contract/incidents'
 import type { ActiveFault } from '#contract/managed'
 import { useFormat, useMessageFormatter, useTime } from '../../composables'
 import type { ManagedClusterHandle } from '../../composables/managed/useManagedCluster'
 import { Button, Panel } from '../../ui'
+import { tr } from '../../ui/i18n'
 import { costSummary, type CostFormatters, type FaultRow } from './faults'
 import { faultTexts } from './model'
 
 const props = defineProps<{ rows: readonly FaultRow[]; sandbox: ManagedClusterHandle; hasLoad: boolean }>()
-const { t } = useI18n()
 const time = useTime()
 const format = useFormat()
 const formatMessage = useMessageFormatter()
 const EXACT_BELOW_MS = 10_000
 const costFormatters: CostFormatters = {
-  translate: (key, parameters, count = 1) => t(`cockpit.cost.${key}`, parameters, count),
   span: (ms) => (ms < EXACT_BELOW_MS ? format.value.milliseconds(ms) : format.value.span(ms)),
   number: (value) => format.value.number(value),
 }
-const textOf = (fault: ActiveFault): string =>
-  faultTexts(fault)
-    .map((part) => t(`lab.faults.${part.key}`, { ...part.parameters }))
-    .join(' · ')
+const textOf = (fault: ActiveFault): string => faultTexts(fault).join(' · ')
 const isOver = ({ untilMs }: Incident): boolean => untilMs !== null && untilMs <= (time.viewMs ?? Infinity)
 function effectOf({ incident, inForce }: FaultRow): string {
-  if (!props.hasLoad && inForce.some(({ fault }) => fault.kind === 'lying')) return t('cockpit.liarNeedsLoad')
+  if (!props.hasLoad && inForce.some(({ fault }) => fault.kind === 'lying'))
+    return tr`Start the load to see Byzantine behaviour: without requests, the member has nothing to falsify.`
   if (incident === null) return ''
-  if (!time.isLive && !isOver(incident)) return t('cockpit.cost.then')
+  if (!time.isLive && !isOver(incident)) return tr`Still ongoing at this time.`
   return costSummary(incident.cost, incident.untilMs ?? time.nowMs, costFormatters)
 }
 </script>
 
 <template>
-  <Panel :heading="t('cockpit.faults')" flush>
-    <template v-if="time.isLive" #tools
-      ><small>{{ t('cockpit.inForce', { n: sandbox.faults.value.length }) }}</small></template
-    >
-    <p v-if="rows.length === 0" class="none">{{ t(time.isLive ? 'cockpit.none' : 'cockpit.noneThen') }}</p>
-    <ul v-else tabindex="0" :aria-label="t('cockpit.faults')" class="q-divided">
+  <Panel :heading="tr`Fault impact`" flush>
+    <template v-if="time.isLive" #tools><small>{{ tr`${sandbox.faults.value.length} active` }}</small></template>
+    <p v-if="rows.length === 0" class="none">
+      {{
+        time.isLive ? tr`No faults yet. Select a tool and click a member or a link.` : tr`No faults up to this time.`
+      }}
+    </p>
+    <ul v-else tabindex="0" :aria-label="tr`Fault impact`" class="q-divided">
       <li v-for="row of rows" :key="row.id">
-        <b v-if="row.number !== null" class="number" :title="t('cockpit.fault', { n: row.number })">{{ row.number }}</b>
+        <b v-if="row.number !== null" class="number" :title="tr`Fault ${row.number}`">{{ row.number }}</b>
         <div class="words">
           <p class="done">
             <time>{{ format.when(row.sinceMs) }}</time>
@@ -63,16 +61,14 @@ function effectOf({ incident, inForce }: FaultRow): string {
             :key="fault.id"
             size="s"
             :busy="sandbox.busy.value.has(fault.id)"
-            :aria-label="t('lab.faults.undoOf', { what: textOf(fault) })"
+            :aria-label="tr`Undo: ${textOf(fault)}`"
             :title="textOf(fault)"
             @press="sandbox.removeFault(fault.id)"
           >
             <template #icon><Undo2 :size="13" aria-hidden="true" /></template
-            >{{ t(row.inForce.length > 1 ? 'lab.faults.undoOf' : 'lab.faults.undo', { what: textOf(fault) }) }}
+            >{{ row.inForce.length > 1 ? tr`Undo: ${textOf(fault)}` : tr`Undo` }}
           </Button>
-          <small v-if="row.inForce.length === 0 && row.incident && isOver(row.incident)">{{
-            t('cockpit.ended')
-          }}</small>
+          <small v-if="row.inForce.length === 0 && row.incident && isOver(row.incident)">{{ tr`ended` }}</small>
         </div>
       </li>
     </ul>

@@ -4,7 +4,6 @@
  * works with the keyboard.
  */
 import { computed, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Crosshair, Hourglass, MoveRight, Pause, Scissors, Split, Zap } from 'lucide-vue-next'
 import { useKeys, useTime } from '../../composables'
 import { actionsFor } from '../../composables/managed/actions'
@@ -12,6 +11,8 @@ import type { ManagedClusterHandle } from '../../composables/managed/useManagedC
 import { Segmented } from '../../ui'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
 import type { DrawingLink, DrawingNode } from '../../ui/drawing/glyphs'
+import { labelIn, tr } from '../../ui/i18n'
+import { LAB_TOOL_HINTS, LAB_TOOL_LABELS } from './labels'
 import { linkFaultOf, NO_FAULT } from './model'
 
 const TOOLS = [
@@ -39,13 +40,12 @@ const props = defineProps<{
   disabled: boolean
 }>()
 const emit = defineEmits<{ aim: [from: string, to: string]; split: [groups: readonly (readonly string[])[]] }>()
-const { t } = useI18n()
 const time = useTime()
 const tool = ref<Tool>('aim')
 const selectedId = ref<string | null>(null)
-const tools = computed(() => TOOLS.map((each) => ({ ...each, text: t(`lab.tools.${each.value}`) })))
+const tools = computed(() => TOOLS.map((each) => ({ ...each, text: labelIn(LAB_TOOL_LABELS, each.value) })))
 useKeys(
-  () => t('lab.tool'),
+  () => tr`Tool`,
   () =>
     props.disabled ? [] : tools.value.map(({ value, keys, text }) => ({ keys, text, run: () => (tool.value = value) })),
 )
@@ -78,19 +78,19 @@ function onMember(id: string): void {
       v-if="time.isLive"
       v-model="tool"
       class="tools"
-      :label="t('lab.tool')"
+      :label="tr`Tool`"
       :options="tools"
       :disabled="disabled"
     />
     <p class="faint" aria-live="polite">
       {{
         !time.isLive
-          ? t('lab.past')
+          ? tr`You are viewing history. Return to the live view to inject faults.`
           : disabled
-            ? t('lab.startFirst')
+            ? tr`Start the cluster first.`
             : selectedId && isForLinks(tool)
-              ? t('cockpit.second', { name: selectedId })
-              : t(`lab.toolHints.${tool}`)
+              ? tr`Now click the member at the other end of the link from ${selectedId}.`
+              : labelIn(LAB_TOOL_HINTS, tool)
       }}
     </p>
   </div>
@@ -100,7 +100,7 @@ function onMember(id: string): void {
     @keydown.esc.capture="tool = 'aim'"
   >
     <ClusterDrawing
-      :label="t('lab.drawing')"
+      :label="tr`Diagram`"
       :nodes="nodes"
       :links="links"
       :selected-node="selectedId"

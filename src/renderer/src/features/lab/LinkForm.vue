@@ -1,8 +1,9 @@
 <script setup lang="ts">
 /** Configures a fault on one link: a cut, or latency, jitter, loss, duplication and a bandwidth limit. */
 import { computed, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Button, Checkbox, Select, Slider } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { LAB_LINK_LABELS } from './labels'
 import { hasEffect, NO_FAULT, type LinkDraft } from './model'
 
 const props = defineProps<{
@@ -12,7 +13,6 @@ const props = defineProps<{
   busy: boolean
 }>()
 const emit = defineEmits<{ apply: [draft: LinkDraft] }>()
-const { t } = useI18n()
 const draft = ref<LinkDraft>({
   ...NO_FAULT,
   from: props.aim?.from ?? props.members[0]?.id ?? '',
@@ -49,38 +49,38 @@ const LOSSES = [0, 1, 2, 5, 10, 20, 30, 50, 75, 100]
 const stepOf = (steps: readonly (number | null)[], value: number | null): number => Math.max(0, steps.indexOf(value))
 const sliders = computed(() => [
   {
-    key: 'latency',
+    key: 'latency' as const,
     max: LATENCIES_MS.length - 1,
     step: stepOf(LATENCIES_MS, draft.value.latencyMs),
     text: `${draft.value.latencyMs} ms`,
     set: (step: number) => set({ latencyMs: LATENCIES_MS[step] ?? 0 }),
   },
   {
-    key: 'jitter',
+    key: 'jitter' as const,
     max: LATENCIES_MS.length - 1,
     step: stepOf(LATENCIES_MS, draft.value.jitterMs),
     text: `± ${draft.value.jitterMs} ms`,
     set: (step: number) => set({ jitterMs: LATENCIES_MS[step] ?? 0 }),
   },
   {
-    key: 'loss',
+    key: 'loss' as const,
     max: LOSSES.length - 1,
     step: stepOf(LOSSES, draft.value.lossPercent),
     text: `${draft.value.lossPercent} %`,
     set: (step: number) => set({ lossPercent: LOSSES[step] ?? 0 }),
   },
   {
-    key: 'duplication',
+    key: 'duplication' as const,
     max: LOSSES.length - 1,
     step: stepOf(LOSSES, draft.value.duplicationPercent),
     text: `${draft.value.duplicationPercent} %`,
     set: (step: number) => set({ duplicationPercent: LOSSES[step] ?? 0 }),
   },
   {
-    key: 'bandwidth',
+    key: 'bandwidth' as const,
     max: KILOBYTES.length - 1,
     step: stepOf(KILOBYTES, draft.value.kilobytesPerSecond),
-    text: draft.value.kilobytesPerSecond === null ? t('lab.link.unlimited') : `${draft.value.kilobytesPerSecond} kB/s`,
+    text: draft.value.kilobytesPerSecond === null ? tr`no limit` : `${draft.value.kilobytesPerSecond} kB/s`,
     set: (step: number) => set({ kilobytesPerSecond: KILOBYTES[step] ?? null }),
   },
 ])
@@ -92,7 +92,7 @@ const sliders = computed(() => [
       <Select
         size="s"
         :model-value="draft.from"
-        :label="t('lab.link.from')"
+        :label="tr.context('lab')`From`"
         :options="options"
         :disabled="disabled"
         @update:model-value="set({ from: $event })"
@@ -101,23 +101,23 @@ const sliders = computed(() => [
       <Select
         size="s"
         :model-value="draft.to"
-        :label="t('lab.link.to')"
+        :label="tr`To`"
         :options="options"
         :disabled="disabled"
         @update:model-value="set({ to: $event })"
       />
       <Checkbox
         :model-value="draft.bothWays"
-        :label="t('lab.link.bothWays')"
+        :label="tr`Both directions`"
         :disabled="disabled"
         @update:model-value="set({ bothWays: $event })"
       />
     </div>
     <div v-for="slider of sliders" :key="slider.key" class="measure" :class="{ off: draft.cut }">
-      <span class="label">{{ t(`lab.link.${slider.key}`) }}</span>
+      <span class="label">{{ labelIn(LAB_LINK_LABELS, slider.key) }}</span>
       <Slider
         :model-value="slider.step"
-        :label="t(`lab.link.${slider.key}`)"
+        :label="labelIn(LAB_LINK_LABELS, slider.key)"
         :max="slider.max"
         :text="slider.text"
         :disabled="disabled || draft.cut"
@@ -132,7 +132,7 @@ const sliders = computed(() => [
         variant="primary"
         :disabled="disabled || !hasEffect({ ...draft, cut: false })"
         :busy="busy"
-        >{{ t('lab.link.apply') }}</Button
+        >{{ tr`Apply` }}</Button
       >
       <Button
         size="s"
@@ -140,9 +140,9 @@ const sliders = computed(() => [
         :disabled="disabled || draft.from === draft.to"
         :busy="busy"
         @press="emit('apply', { ...draft, cut: true })"
-        >{{ t('lab.link.cut') }}</Button
+        >{{ tr.context('lab')`Cut` }}</Button
       >
-      <span v-if="draft.from === draft.to" class="faint">{{ t('lab.link.same') }}</span>
+      <span v-if="draft.from === draft.to" class="faint">{{ tr`Choose two different members.` }}</span>
     </div>
   </form>
 </template>

@@ -1,17 +1,16 @@
 <script setup lang="ts">
 /** Starts and stops the load generator. Its dropdown sets the rate, the clients and the value size. */
 import { computed, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { ChevronDown, Play, Square } from 'lucide-vue-next'
 import { PopoverContent, PopoverRoot, PopoverTrigger } from 'reka-ui'
 import { LOAD_DEFAULTS } from '#contract/load'
 import { useFormat } from '../../composables'
 import { Badge, Button, Checkbox, Field, NumberInput, Slider } from '../../ui'
+import { tr } from '../../ui/i18n'
 import { loadDraftOf, loadSettingsOf } from './model'
 import type { Load } from './useLoad'
 
 const props = defineProps<{ load: Load; disabled: boolean }>()
-const { t } = useI18n()
 const format = useFormat()
 const isOpen = ref(false)
 const isRunning = computed(() => props.load.isRunning.value)
@@ -25,9 +24,7 @@ function apply(): void {
 </script>
 
 <template>
-  <Badge v-if="isRunning" tone="ok">{{
-    rate ? t('cockpit.running', { rate: format.number(rate) }) : t('cockpit.full')
-  }}</Badge>
+  <Badge v-if="isRunning" tone="ok">{{ rate ? tr`Load ${format.number(rate)}/s` : tr`Full load` }}</Badge>
   <div class="load">
     <Button
       class="main"
@@ -37,15 +34,15 @@ function apply(): void {
       @press="isRunning ? load.stop() : load.start()"
     >
       <template #icon><component :is="isRunning ? Square : Play" :size="13" aria-hidden="true" /></template
-      >{{ t(isRunning ? 'lab.load.stopLoad' : 'lab.load.start') }}
+      >{{ isRunning ? tr`Stop the load` : tr`Start the load` }}
     </Button>
     <PopoverRoot v-model:open="isOpen">
       <PopoverTrigger as-child :disabled="disabled"
-        ><Button class="arrow" :aria-label="t('cockpit.settings')"><ChevronDown :size="14" aria-hidden="true" /></Button
+        ><Button class="arrow" :aria-label="tr`Load settings`"><ChevronDown :size="14" aria-hidden="true" /></Button
       ></PopoverTrigger>
       <PopoverContent class="q-floating" align="end" :side-offset="4" :collision-padding="8">
         <form @submit.prevent="apply">
-          <Field :label="t('lab.load.rate')"
+          <Field :label="tr`Operations per second`"
             ><NumberInput
               v-model="draft.ratePerSecond"
               :min="1"
@@ -54,22 +51,22 @@ function apply(): void {
               unit="/s"
               :disabled="draft.unlimited"
           /></Field>
-          <Checkbox v-model="draft.unlimited" :label="t('lab.load.unlimited')" />
-          <Field :label="t('lab.load.clients')"><NumberInput v-model="draft.clients" :min="1" :max="512" /></Field>
-          <Field :label="t('lab.load.valueBytes')"
+          <Checkbox v-model="draft.unlimited" :label="tr`Unthrottled`" />
+          <Field :label="tr.context('lab')`Clients`"><NumberInput v-model="draft.clients" :min="1" :max="512" /></Field>
+          <Field :label="tr`Value size`"
             ><NumberInput v-model="draft.valueBytes" :min="1" :max="65536" :step="64" unit="B"
           /></Field>
           <div>
-            <p class="share">{{ t('lab.load.readShare') }}<output>{{ draft.readPercent }} %</output></p>
+            <p class="share">{{ tr`Read ratio` }}<output>{{ draft.readPercent }} %</output></p>
             <Slider
               v-model="draft.readPercent"
-              :label="t('lab.load.readShare')"
+              :label="tr`Read ratio`"
               :max="100"
               :step="5"
               :text="`${draft.readPercent} %`"
             />
           </div>
-          <Button type="submit" variant="primary">{{ t(isRunning ? 'lab.load.adjust' : 'lab.load.start') }}</Button>
+          <Button type="submit" variant="primary">{{ isRunning ? tr`Apply` : tr`Start the load` }}</Button>
         </form>
       </PopoverContent>
     </PopoverRoot>

@@ -1,15 +1,16 @@
 <script setup lang="ts">
 /** Throughput, p99 latency and errors for the minute before the selected time, with a marker at each fault. */
 import { computed, shallowRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { textOf } from '#core/base'
-import { useTranslation, useFormat, useMessageFormatter, useTime } from '../../composables'
+import { useFormat, useMessageFormatter, useTime } from '../../composables'
 import { pointAt, type ChartPoint } from '../../composables/charts/points'
 import TimeChart from '../../components/charts/TimeChart.vue'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
 import { useSeries } from '../../composables/charts/useSeries'
 import { Button, FormattedNumber, Notice } from '../../ui'
+import { labelIn, locale, tr, translate } from '../../ui/i18n'
 import type { FaultRow } from './faults'
+import { LOAD_CHART_LABELS } from './labels'
 import { LOAD_METRICS, METER_SPAN_MS, minuteOf, type LoadMetric } from './meters'
 import type { Load } from './useLoad'
 
@@ -20,8 +21,6 @@ const props = defineProps<{
   lies: boolean
   disabled: boolean
 }>()
-const { t, locale } = useI18n()
-const translate = useTranslation()
 const time = useTime()
 const format = useFormat()
 const formatMessage = useMessageFormatter()
@@ -60,15 +59,15 @@ const meters = computed(() => {
   const [p50, unknownOutcomeRate] = [latest(minute('load-p50-ms'), milliseconds), latest(unknown, rate)]
   return [
     {
-      id: 'throughput',
-      name: t('lab.load.throughput'),
+      id: 'throughput' as const,
+      name: tr`Throughput`,
       points: minute('load-operations-per-second'),
       text: rate,
       unit: '/s',
-      note: targetRate && t('cockpit.asked', { rate: rate(targetRate) }),
+      note: targetRate && tr`target: ${rate(targetRate)}`,
     },
     {
-      id: 'latency',
+      id: 'latency' as const,
       name: 'p99',
       points: minute('load-p99-ms'),
       text: milliseconds,
@@ -76,12 +75,12 @@ const meters = computed(() => {
       note: p50 && `p50 ${p50}`,
     },
     {
-      id: 'trouble',
-      name: t('lab.load.totalErrors'),
+      id: 'trouble' as const,
+      name: tr`Errors`,
       points: errorPoints,
       text: rate,
       unit: '/s',
-      note: unknownOutcomeRate && t('cockpit.unanswered', { rate: unknownOutcomeRate }),
+      note: unknownOutcomeRate && tr`no response: ${unknownOutcomeRate}/s`,
     },
   ].map((meter) => ({
     ...meter,
@@ -91,7 +90,7 @@ const meters = computed(() => {
 })
 const ticks = computed(() =>
   [METER_SPAN_MS, METER_SPAN_MS / 2, 0].map((agoMs) =>
-    time.isLive ? t('cockpit.ago', agoMs / 1_000) : format.value.clock(time.atMs - agoMs),
+    time.isLive ? (agoMs / 1_000 === 0 ? tr`now` : tr`${agoMs / 1_000} s ago`) : format.value.clock(time.atMs - agoMs),
   ),
 )
 const marks = computed(() =>
@@ -101,23 +100,23 @@ const marks = computed(() =>
       .map(({ atMs, sentence }) => ({
         atMs,
         label: String(number),
-        text: `${t('cockpit.fault', { n: number })}: ${formatMessage(sentence)}`,
+        text: `${tr`Fault ${number ?? ''}`}: ${formatMessage(sentence)}`,
       })),
   ),
 )
 </script>
 
 <template>
-  <section class="meters" :aria-label="t('cockpit.meters')">
+  <section class="meters" :aria-label="tr`Last minute`">
     <Notice v-if="time.isLive && state?.reason" severity="warning">{{ translate(textOf(state, 'reason')) }}</Notice>
     <p v-if="isIdle" class="idle">
-      {{ t('cockpit.needsLoad')
+      {{ tr`Start the load to see the impact of a fault.`
       }}<Button size="s" :disabled="disabled" :busy="load.busy.value" @press="load.start()">{{
-        t('lab.load.start')
+        tr`Start the load`
       }}</Button>
     </p>
     <p v-else-if="!time.isLive && recorded.series.value && meters[0]?.points.length === 0" class="idle">
-      {{ t('cockpit.noLoadThen') }}
+      {{ tr`No load was recorded in this minute.` }}
     </p>
     <div v-for="meter of meters" :key="meter.id" class="meter" role="group" :aria-label="meter.name">
       <div class="reading">
@@ -130,14 +129,14 @@ const marks = computed(() =>
         <small>{{ meter.note }}</small>
       </div>
       <TimeChart
-        :label="t(`lab.load.charts.${meter.id}`)"
+        :label="labelIn(LOAD_CHART_LABELS, meter.id)"
         :series="meter.series"
         :marks="marks"
         :from-ms="time.atMs - METER_SPAN_MS"
         :to-ms="time.atMs"
         :locale="locale"
         :format-value="meter.text"
-        :no-value-text="t('page.noValue')"
+        :no-value-text="tr`not measured`"
         :ceiling-at-least="meter.ceiling"
         bare
         @seek="time.goTo"
@@ -146,19 +145,19 @@ const marks = computed(() =>
     <p class="axis" aria-hidden="true"><small v-for="tick of ticks" :key="tick">{{ tick }}</small></p>
     <dl v-if="time.isLive && state && (state.running || state.samples.length > 0)">
       <div>
-        <dt>{{ t('lab.load.totalCompleted') }}</dt>
+        <dt>{{ tr`Completed` }}</dt>
         <dd>{{ format.number(state.totals.completed) }}</dd>
       </div>
       <div>
-        <dt>{{ t('lab.load.totalErrors') }}</dt>
+        <dt>{{ tr`Errors` }}</dt>
         <dd>{{ format.number(state.totals.errors) }}</dd>
       </div>
-      <div :title="t('lab.load.unknownHint')">
-        <dt>{{ t('lab.load.totalUnknown') }}</dt>
+      <div :title="tr`Requests that got no response: they may or may not have taken effect.`">
+        <dt>{{ tr`Unknown outcomes` }}</dt>
         <dd>{{ format.number(state.totals.unknownOutcomes) }}</dd>
       </div>
-      <div v-if="lies" :title="t('lab.load.outvotedHint')">
-        <dt>{{ t('lab.load.totalOutvoted') }}</dt>
+      <div v-if="lies" :title="tr`Responses that were discarded because enough other members contradicted them.`">
+        <dt>{{ tr`Outvoted responses` }}</dt>
         <dd>{{ format.number(state.totals.outvoted) }}</dd>
       </div>
     </dl>

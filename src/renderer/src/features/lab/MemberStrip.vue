@@ -3,16 +3,16 @@
  * The members below the diagram, each with its two most common actions. A past moment has no processes and no buttons.
  */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ManagedNode } from '#contract/managed'
+import { MEMBER_ACTION_LABELS } from '../../composables/labels/managed'
 import { actionsFor, isDestructive, type NodeAction } from '../../composables/managed/actions'
 import type { ManagedClusterHandle } from '../../composables/managed/useManagedCluster'
 import { Button } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
+import { labelIn, tr } from '../../ui/i18n'
 
 const props = defineProps<{ sandbox: ManagedClusterHandle; nodes: readonly DrawingNode[] }>()
-const { t } = useI18n()
 const QUICK_ACTIONS: readonly NodeAction[] = ['kill', 'start', 'pause', 'resume']
 const quickActionsFor = ({ state }: ManagedNode): readonly NodeAction[] =>
   QUICK_ACTIONS.filter((action) => actionsFor(state).includes(action))
@@ -27,17 +27,15 @@ const cells = computed(() =>
 </script>
 
 <template>
-  <ul class="strip" :aria-label="t('topology.members')">
+  <ul class="strip" :aria-label="tr`Members`">
     <li v-for="{ node, process } of cells" :key="node.id">
       <p class="who" :title="node.roleText">
         <svg width="15" height="15" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="node.glyph" /></svg
         ><b>{{ node.name }}</b><span>{{ node.roleText }}</span>
       </p>
       <template v-if="process">
-        <small :title="process.reason">{{
-          process.pid === null ? t('cockpit.noPid') : t('cockpit.pid', { pid: process.pid })
-        }}</small>
-        <div class="actions" role="group" :aria-label="t('sandbox.actions.label', { name: node.id })">
+        <small :title="process.reason">{{ process.pid === null ? tr`no pid` : tr`pid ${process.pid}` }}</small>
+        <div class="actions" role="group" :aria-label="tr`Actions for ${node.id}`">
           <!-- Keyed by position, so that the focus stays when Kill becomes Start. -->
           <Button
             v-for="(action, at) of quickActionsFor(process)"
@@ -48,7 +46,7 @@ const cells = computed(() =>
             :disabled="sandbox.state.value?.phase === 'stopped'"
             @press="sandbox.node(node.id, action)"
           >
-            {{ t(`sandbox.actions.${action}`) }}
+            {{ labelIn(MEMBER_ACTION_LABELS, action) }}
           </Button>
         </div>
       </template>

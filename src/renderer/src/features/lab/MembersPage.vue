@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The settings of a managed cluster's members: their processes, and the options that they run with. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import { SlidersHorizontal } from 'lucide-vue-next'
 import { isOperationInProgress } from '#contract/managed-change'
@@ -9,13 +8,13 @@ import { useClusters, useCommands, useFailureFormatter, useTime } from '../../co
 import { useDrawing } from '../../composables/drawing/useDrawing'
 import { useManagedCluster } from '../../composables/managed/useManagedCluster'
 import { Button, EmptyState, FailureNotice, LoadingState, Notice, Panel } from '../../ui'
+import { tr } from '../../ui/i18n'
 import NodeList from './NodeList.vue'
 import OperationProgress from './OperationProgress.vue'
 import OptionsDialog from './OptionsDialog.vue'
 import OptionsPanel from './OptionsPanel.vue'
 
 const props = defineProps<{ clusterId: string }>()
-const { t } = useI18n()
 const [time, clusters, describeFailure] = [useTime(), useClusters(), useFailureFormatter()]
 const managed = useManagedCluster(props.clusterId)
 const { state, failure, busy, canAct, faults, processes } = managed
@@ -44,7 +43,7 @@ useCommands(() =>
     ? [
         {
           id: 'lab.options',
-          text: `${t('options.title')}: ${t('options.change')}`,
+          text: `${tr`Options`}: ${tr`Change…`}`,
           group: info.value?.name ?? '',
           run: () => void (dialogMode.value = 'change'),
         },
@@ -55,13 +54,13 @@ useCommands(() =>
 
 <template>
   <div class="q-page">
-    <EmptyState v-if="!managed.isManaged.value" :title="t('options.notManaged')" />
-    <FailureNotice v-else-if="failure" :words="describeFailure(failure)" :title="t('lab.unavailable')" />
+    <EmptyState v-if="!managed.isManaged.value" :title="tr`Only a managed cluster has these settings`" />
+    <FailureNotice v-else-if="failure" :words="describeFailure(failure)" :title="tr`The cluster is unreachable`" />
     <LoadingState v-else-if="!state" />
     <template v-if="state">
       <template v-if="time.isLive">
         <OperationProgress :state="state" :disabled="!canAct" :busy="busy.has('cancel')" @cancel="managed.cancel" />
-        <Panel :heading="t('lab.nodes.heading')" flush>
+        <Panel :heading="tr`Processes`" flush>
           <NodeList
             :nodes="state.nodes"
             :drawn="nodes"
@@ -72,12 +71,11 @@ useCommands(() =>
           />
         </Panel>
       </template>
-      <Notice v-else>{{ t('cockpit.presentOnly') }}</Notice>
-      <Panel :heading="t('options.heading')" flush>
+      <Notice v-else>{{ tr`You are viewing history. Return to the live view to list or change processes.` }}</Notice>
+      <Panel :heading="tr`Member configuration`" flush>
         <template v-if="state.options" #tools>
           <Button size="s" :disabled="!canChange" @press="dialogMode = 'change'"
-            ><template #icon><SlidersHorizontal :size="13" aria-hidden="true" /></template
-            >{{ t('options.change') }}</Button
+            ><template #icon><SlidersHorizontal :size="13" aria-hidden="true" /></template>{{ tr`Change…` }}</Button
           >
         </template>
         <OptionsPanel :state="state" :is-live="time.isLive" :disabled="!canAct" @go-on="dialogMode = 'goOn'" />

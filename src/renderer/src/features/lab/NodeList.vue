@@ -1,14 +1,15 @@
 <script setup lang="ts">
 /** Lists the cluster's processes and the actions available for each. */
-import { useI18n } from 'vue-i18n'
 import { computed } from 'vue'
 import type { ManagedNode } from '#contract/managed'
 import { textOf } from '#core/base'
+import { MEMBER_ACTION_LABELS } from '../../composables/labels/managed'
 import { actionsFor, isDestructive, type NodeAction } from '../../composables/managed/actions'
 import { Badge, Button, CopyButton, DataTable, type Column } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
-import { useTranslation } from '../../composables'
+import { labelIn, tr, translate } from '../../ui/i18n'
+import { LAB_STATE_LABELS } from './labels'
 
 const props = defineProps<{
   nodes: readonly ManagedNode[]
@@ -18,24 +19,22 @@ const props = defineProps<{
   liars: ReadonlySet<string>
 }>()
 const emit = defineEmits<{ act: [nodeId: string, action: NodeAction] }>()
-const { t } = useI18n()
-const translate = useTranslation()
 const drawnOf = (id: string): DrawingNode | undefined => props.drawn.find((one) => one.id === id)
 const columns = computed((): Column<ManagedNode>[] => [
-  { id: 'node', text: t('lab.nodes.node'), isHeader: true },
-  { id: 'state', text: t('lab.nodes.state') },
-  { id: 'pid', text: t('lab.nodes.pid'), minor: true, mono: true, value: (node) => node.pid },
-  { id: 'port', text: t('lab.nodes.port'), minor: true, mono: true },
-  { id: 'folder', text: t('lab.nodes.folder'), minor: true },
-  { id: 'restarts', text: t('lab.nodes.restarts'), minor: true, value: (node) => node.restarts },
-  { id: 'actions', text: t('lab.nodes.actions') },
+  { id: 'node', text: tr`Node`, isHeader: true },
+  { id: 'state', text: tr`State` },
+  { id: 'pid', text: tr`PID`, minor: true, mono: true, value: (node) => node.pid },
+  { id: 'port', text: tr`Port`, minor: true, mono: true },
+  { id: 'folder', text: tr`Directory`, minor: true },
+  { id: 'restarts', text: tr`Restarts`, minor: true, value: (node) => node.restarts },
+  { id: 'actions', text: tr.context('lab')`Actions` },
 ])
 </script>
 
 <template>
   <DataTable
     class="nodes"
-    :label="t('lab.nodes.caption')"
+    :label="tr`Cluster processes`"
     :rows="nodes"
     :columns="columns"
     :row-key="(row) => row.nodeId"
@@ -46,28 +45,24 @@ const columns = computed((): Column<ManagedNode>[] => [
           <GlyphShape :glyph="drawnOf(node.nodeId)?.glyph ?? 'unknown'" />
         </svg>
         {{ drawnOf(node.nodeId)?.name ?? node.nodeId }}<small>{{ drawnOf(node.nodeId)?.roleText }}</small
-        ><Badge v-if="liars.has(node.nodeId)" tone="lost" outline>{{ t('lab.nodes.lies') }}</Badge>
+        ><Badge v-if="liars.has(node.nodeId)" tone="lost" outline>{{ tr`Byzantine` }}</Badge>
       </span>
     </template>
     <template #cell-state="{ row: node }">
       <span :class="node.state" :title="node.reason"
-        >{{ t(`lab.states.${node.state}`)
+        >{{ labelIn(LAB_STATE_LABELS, node.state)
         }}<small v-if="node.reason" class="reason">{{ translate(textOf(node, 'reason')) }}</small></span
       >
     </template>
     <template #cell-port="{ row: node }">
       {{ node.host === undefined ? node.port : `${node.host}:${node.port}`
-      }}<CopyButton
-        bare
-        :text="`${node.address}:${node.port}`"
-        :label="t('member.copy', { what: `${node.address}:${node.port}` })"
-      />
+      }}<CopyButton bare :text="`${node.address}:${node.port}`" :label="tr`Copy: ${`${node.address}:${node.port}`}`" />
     </template>
     <template #cell-folder="{ row: node }">
-      <CopyButton bare :text="node.directory" :label="t('member.copy', { what: node.directory })" />
+      <CopyButton bare :text="node.directory" :label="tr`Copy: ${node.directory}`" />
     </template>
     <template #cell-actions="{ row: node }">
-      <span class="actions" role="group" :aria-label="t('sandbox.actions.label', { name: node.nodeId })">
+      <span class="actions" role="group" :aria-label="tr`Actions for ${node.nodeId}`">
         <Button
           v-for="action of actionsFor(node.state)"
           :key="action"
@@ -76,7 +71,7 @@ const columns = computed((): Column<ManagedNode>[] => [
           :disabled="disabled"
           :busy="busy.has(node.nodeId)"
           @press="emit('act', node.nodeId, action)"
-          >{{ t(`sandbox.actions.${action}`) }}</Button
+          >{{ labelIn(MEMBER_ACTION_LABELS, action) }}</Button
         >
       </span>
     </template>

@@ -1,25 +1,10 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import { createPinia } from 'pinia'
-import { createI18n } from 'vue-i18n'
 import { LOOPBACK_TIMING } from '#contract/agent'
 import type { Operation } from '#contract/managed-change'
 import OperationProgress from './OperationProgress.vue'
 
-const words = {
-  operations: {
-    progress: '{done} of {all}',
-    phases: { running: '{what} runs', failed: '{what} stopped' },
-    kinds: { options: 'options', replace: '{name} for {old}' },
-  },
-}
-const i18n = createI18n({
-  legacy: false,
-  locale: 'en',
-  missingWarn: false,
-  fallbackWarn: false,
-  messages: { en: words },
-})
 const running: Operation = {
   kind: 'options',
   startedAtMs: 0,
@@ -43,14 +28,14 @@ const common = {
 const show = (over: Partial<Operation>) =>
   mount(OperationProgress, {
     props: { state: { ...common, operation: { ...running, ...over } }, disabled: false, busy: false },
-    global: { plugins: [i18n, createPinia()] },
+    global: { plugins: [createPinia()] },
   })
 
 it('tells member by member how far a change is, to those who listen too, and lets it be cancelled once', async () => {
   const progress = show({})
-  expect(progress.find('[role=status]').text()).toBe('options runs 1 of 2')
+  expect(progress.find('[role=status]').text()).toBe('Changing the options. 1 of 2 members are done.')
   expect(progress.find('[role=progressbar]').attributes()).toMatchObject({ 'aria-valuenow': '1', 'aria-valuemax': '2' })
-  expect(progress.text()).toContain('n1 operations.steps.awaiting-quorum')
+  expect(progress.text()).toContain('n1 waiting until it can stop without losing quorum')
   await progress.find('button').trigger('click')
   expect(progress.emitted('cancel')).toHaveLength(1)
   expect(show({ phase: 'cancelling' }).find('button').attributes('disabled')).toBeDefined()
@@ -66,9 +51,9 @@ it('says who comes for whom, why it stopped, where, and what to do', () => {
     ],
     failure,
   }).text()
-  expect(text).toContain('n4 for n2 stopped')
+  expect(text).toContain('Replacing n2 with n4: stopped')
   expect(text).toContain('n4 has not caught up within 60 s. Remove n4.')
-  expect(text).toContain('n4 operations.steps.failed')
+  expect(text).toContain('n4 stopped here')
 })
 it('has no end that is known where nothing but one step is done', () =>
   expect(show({ kind: 'add', steps: [] }).find('[role=progressbar]').attributes('aria-valuenow')).toBeUndefined())

@@ -4,7 +4,6 @@
  * where it was started.
  */
 import { computed, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import {
   CANCELLABLE_OPERATIONS,
   isOperationInProgress,
@@ -14,11 +13,12 @@ import {
 import type { ManagedClusterState } from '#contract/managed'
 import { useFailureFormatter, useToasts } from '../../composables'
 import { Button, FailureNotice, Progress } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { OPERATION_STEP_LABELS, operationKindLabels, operationPhaseLabels } from './labels'
 import { outdatedMembers } from './options'
 
 const props = defineProps<{ state: ManagedClusterState; disabled: boolean; busy: boolean }>()
 const emit = defineEmits<{ cancel: [kind: CancellableOperation] }>()
-const { t } = useI18n()
 const toasts = useToasts()
 const describeFailure = useFailureFormatter()
 /** The operation to show. A failed change of options stays visible while any member is still outdated. */
@@ -36,9 +36,10 @@ const done = computed(
   () => slots.value?.slotsMoved ?? operation.value?.steps.filter(({ step }) => step === 'done').length ?? 0,
 )
 const titleOf = ({ kind, phase, steps: [first, second] }: Operation): string =>
-  t(`operations.phases.${phase}`, {
-    what: t(`operations.kinds.${kind}`, { name: first?.nodeId ?? '', old: second?.nodeId ?? '' }),
-  })
+  labelIn(
+    operationPhaseLabels(labelIn(operationKindLabels({ old: second?.nodeId ?? '', name: first?.nodeId ?? '' }), kind)),
+    phase,
+  )
 watch(
   () => props.state.operation,
   (now, before) => {
@@ -50,14 +51,14 @@ watch(
 </script>
 
 <template>
-  <section v-if="operation" class="operation" :aria-label="t('operations.label')">
+  <section v-if="operation" class="operation" :aria-label="tr`Change in progress`">
     <FailureNotice v-if="operation.failure" :words="describeFailure(operation.failure)" :title="titleOf(operation)" />
     <template v-else>
       <div class="line">
         <p role="status">
           {{ titleOf(operation) }}
           <span v-if="all > 0">{{
-            slots ? t('shards.moves.moved', { moved: done, all }) : t('operations.progress', { done, all })
+            slots ? tr.context('shards')`${done} of ${all} slots have moved.` : tr`${done} of ${all} members are done.`
           }}</span>
         </p>
         <Button
@@ -66,14 +67,14 @@ watch(
           :disabled="disabled || operation.phase !== 'running'"
           :busy="busy"
           @press="emit('cancel', cancellable)"
-          >{{ t('operations.cancel') }}</Button
+          >{{ tr`Cancel` }}</Button
         >
       </div>
-      <Progress :label="t('operations.label')" :value="all > 0 ? done : null" :max="all" />
+      <Progress :label="tr`Change in progress`" :value="all > 0 ? done : null" :max="all" />
     </template>
     <ol>
       <li v-for="{ nodeId, step } of operation.steps" :key="nodeId" :class="step">
-        <strong>{{ nodeId }}</strong> {{ t(`operations.steps.${step}`) }}
+        <strong>{{ nodeId }}</strong> {{ labelIn(OPERATION_STEP_LABELS, step) }}
       </li>
     </ol>
   </section>

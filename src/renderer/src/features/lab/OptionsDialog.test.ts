@@ -1,6 +1,5 @@
 import { shallowMount } from '@vue/test-utils'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { createI18n } from 'vue-i18n'
 import type { ManagedClusterState } from '#contract/managed'
 import { optionsOf } from '#managed/core/protocols'
 import OptionFields from '../../components/managed/OptionFields.vue'
@@ -24,10 +23,7 @@ it('requests one plan for a burst of edits', async () => {
       cluster: 'c',
       critical: false,
     },
-    global: {
-      renderStubDefaultSlot: true,
-      plugins: [createI18n({ legacy: false, missingWarn: false, fallbackWarn: false })],
-    },
+    global: { renderStubDefaultSlot: true },
   })
   await dialog.setProps({ modelValue: 'change' })
   for (const snapshotAfterEntries of [500, 600, 700]) {

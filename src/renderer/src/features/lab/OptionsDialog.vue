@@ -3,13 +3,14 @@
  * Confirms a change of options: the new values, the effect on each member, and the fault tolerance during the rollout.
  */
 import { computed, ref, shallowRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { Result } from '#core/base'
 import type { OptionsPlan, ManagedClusterState } from '#contract/managed'
 import { changedOptions, optionNames, OPTIONS, type ProtocolOptions } from '#managed/core/protocols'
 import OptionFields from '../../components/managed/OptionFields.vue'
 import PlanDialog from '../../components/managed/PlanDialog.vue'
+import { OPTION_NAME_LABELS } from '../../composables/labels/managed'
 import type { ManagedClusterHandle } from '../../composables/managed/useManagedCluster'
+import { labelIn, tr } from '../../ui/i18n'
 import { toDisplayValue } from './options'
 import { useOptionText } from './useOptionText'
 
@@ -24,7 +25,6 @@ const props = defineProps<{
   preset?: ProtocolOptions | undefined
 }>()
 const PLAN_DEBOUNCE_MS = 200
-const { t } = useI18n()
 const textOf = useOptionText()
 const draft = ref<ProtocolOptions>({})
 /** The plan; null while it is being computed. */
@@ -44,7 +44,7 @@ const lockedOptions = computed(() =>
   Object.fromEntries(
     optionNames(props.state.protocol)
       .filter((option) => isRunning.value && OPTIONS[option].changes === 'stopped')
-      .map((option) => [option, t('options.dialog.held')]),
+      .map((option) => [option, tr`Can only be changed while the cluster is stopped, for all members together.`]),
   ),
 )
 
@@ -77,8 +77,8 @@ const tolerates = computed(() =>
   plan.value === null || plan.value.canLose === null || plan.value.restarts.length === 0
     ? []
     : [
-        { canLose: plan.value.canLose, when: t('lab.members.now') },
-        { canLose: plan.value.canLose - 1, when: t('options.dialog.meanwhile') },
+        { canLose: plan.value.canLose, when: tr`now` },
+        { canLose: plan.value.canLose - 1, when: tr`while a member restarts` },
       ],
 )
 </script>
@@ -86,16 +86,16 @@ const tolerates = computed(() =>
 <template>
   <PlanDialog
     v-if="mode"
-    :title="t(`options.dialog.${mode === 'goOn' ? 'goOnTitle' : 'title'}`, { cluster })"
-    :text="t('options.dialog.text')"
-    :confirm="t(`options.dialog.${mode === 'goOn' ? 'goOn' : 'confirm'}`)"
+    :title="mode === 'goOn' ? tr`Resume the change to ${cluster}` : tr`Change the options of ${cluster}`"
+    :text="tr`From now on, each member will use the new values when it starts.`"
+    :confirm="mode === 'goOn' ? tr`Resume` : tr`Change the options`"
     :type-name="critical ? cluster : undefined"
     :held="plan === null"
     :tolerates="tolerates"
     :refused="refused"
     :run="() => sandbox.setOptions(wanted)"
-    :failed="t('options.dialog.failed')"
-    :done="({ restarts }) => t(`options.dialog.${restarts.length > 0 ? 'begun' : 'remembered'}`)"
+    :failed="tr`Could not change the options`"
+    :done="({ restarts }) => (restarts.length > 0 ? tr`The new options were accepted` : tr`The options were changed`)"
     @close="mode = null"
   >
     <template #default="{ busy }">
@@ -111,35 +111,38 @@ const tolerates = computed(() =>
       <section
         class="plan"
         :class="{ ruled: mode === 'change' }"
-        :aria-label="t('options.dialog.plan')"
+        :aria-label="tr.context('options')`Plan`"
         :aria-busy="planned === null && !isSame"
       >
-        <h3>{{ t('options.dialog.plan') }}</h3>
-        <p v-if="isSame" class="faint">{{ t('options.dialog.same') }}</p>
+        <h3>{{ tr.context('options')`Plan` }}</h3>
+        <p v-if="isSame" class="faint">{{ tr`Change a value to preview the plan.` }}</p>
         <template v-else-if="plan">
           <ul v-if="plan.changes.length > 0" class="changes">
             <li v-for="each of plan.changes" :key="each.option">
-              <span>{{ t(`options.names.${each.option}`) }}</span
+              <span>{{ labelIn(OPTION_NAME_LABELS, each.option) }}</span
               ><strong>{{
-                t('options.dialog.from', {
-                  from: textOf(toDisplayValue(each.option, each.from)),
-                  to: textOf(toDisplayValue(each.option, each.to)),
-                })
+                tr`${textOf(toDisplayValue(each.option, each.from))} → ${textOf(toDisplayValue(each.option, each.to))}`
               }}</strong>
             </li>
           </ul>
-          <p v-if="!refused">{{ t(`options.dialog.${plan.restarts.length === 0 ? 'stopped' : 'rolling'}`) }}</p>
+          <p v-if="!refused">
+            {{
+              plan.restarts.length === 0
+                ? tr`Nothing will be restarted. The new values will apply the next time the cluster starts.`
+                : tr`Members will restart one at a time, each after the previous one has caught up:`
+            }}
+          </p>
           <ol v-if="!refused" class="order">
             <li v-for="each of plan.restarts" :key="each.nodeId">
               <strong>{{ each.nodeId }}</strong
-              ><span v-if="each.leads" class="faint">{{ t('options.dialog.leads') }}</span>
+              ><span v-if="each.leads" class="faint">{{ tr`transfers leadership first; writes pause briefly` }}</span>
             </li>
           </ol>
           <p v-if="plan.later.length > 0" class="faint">
-            {{ t('options.dialog.later', { names: plan.later.join(', ') }) }}
+            {{ tr`Members that are down will use the new values when they start: ${plan.later.join(', ')}.` }}
           </p>
         </template>
-        <p v-else-if="!refused" class="faint">{{ t('page.loading') }}</p>
+        <p v-else-if="!refused" class="faint">{{ tr`Loading…` }}</p>
       </section>
     </template>
   </PlanDialog>

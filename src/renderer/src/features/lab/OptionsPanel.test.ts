@@ -1,6 +1,5 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
-import { createI18n } from 'vue-i18n'
 import { LOOPBACK_TIMING } from '#contract/agent'
 import { optionsOf, type ProtocolOptions } from '#managed/core/protocols'
 import type { ManagedClusterState } from '#contract/managed'
@@ -30,19 +29,12 @@ const state = (over: Partial<ManagedClusterState> = {}): ManagedClusterState => 
   nodes: [node('n1', usual), node('n2', often)],
   ...over,
 })
-const i18n = createI18n({
-  legacy: false,
-  locale: 'en',
-  missingWarn: false,
-  fallbackWarn: false,
-  messages: { en: { options: { outdated: 'older: {names}' } } },
-})
 const show = (over: Partial<ManagedClusterState>, isLive = true) =>
-  mount(OptionsPanel, { props: { state: state(over), isLive, disabled: false }, global: { plugins: [i18n] } })
+  mount(OptionsPanel, { props: { state: state(over), isLive, disabled: false } })
 
 it('names the members that run with older values, whoever left them so, and offers to go on', async () => {
   const panel = show({})
-  expect(panel.text()).toContain('older: n1')
+  expect(panel.text()).toContain('old values: n1')
   await panel.find('button').trigger('click')
   expect(panel.emitted('goOn')).toHaveLength(1)
   expect(
@@ -54,10 +46,10 @@ it('names the members that run with older values, whoever left them so, and offe
 it('leaves that to the progress of a change while one is under way', () =>
   expect(
     show({ operation: { kind: 'options', startedAtMs: 0, phase: 'cancelling', steps: [], failure: null } }).text(),
-  ).not.toContain('older'))
+  ).not.toContain('old values'))
 it('knows nothing of the past, and says so', () => {
   const panel = show({}, false)
   expect(panel.find('button').exists()).toBe(false)
-  expect(panel.find('[role=img]').attributes('aria-label')).toBe('options.unknown.past')
+  expect(panel.find('[role=img]').attributes('aria-label')).toBe('Not recorded; events show when options changed')
   expect(panel.text()).not.toContain('500')
 })

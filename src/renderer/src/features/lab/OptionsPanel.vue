@@ -1,57 +1,62 @@
 <script setup lang="ts">
 /** Shows the effective options of the cluster, based on what each process was started with. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ManagedClusterState } from '#contract/managed'
 import { PROTOCOLS } from '#managed/core/protocols'
 import { isOperationInProgress } from '#contract/managed-change'
+import { OPTION_NAME_LABELS, PROTOCOL_LABELS } from '../../composables/labels/managed'
 import { Badge, Button, DataTable, Notice, type Column } from '../../ui'
+import { findLabel, labelIn, tr } from '../../ui/i18n'
+import { OPTION_CHANGE_LABELS, OPTION_UNKNOWN_LABELS, OPTION_WHY_LABELS } from './labels'
 import { optionRows, outdatedMembers, type OptionRow } from './options'
 import { useOptionText } from './useOptionText'
 
 const props = defineProps<{ state: ManagedClusterState; isLive: boolean; disabled: boolean }>()
 const emit = defineEmits<{ goOn: [] }>()
-const { t } = useI18n()
 const textOf = useOptionText()
 /** What cannot change comes first, as plain text. */
 const lines = computed((): { key: string; text?: string; option?: OptionRow }[] => [
-  { key: 'protocol', text: t(`simulator.protocols.${props.state.protocol}`) },
-  { key: 'machine', text: t(PROTOCOLS[props.state.protocol].leaderless ? 'options.store' : 'options.machine') },
+  { key: 'protocol', text: labelIn(PROTOCOL_LABELS, props.state.protocol) },
+  {
+    key: 'machine',
+    text: PROTOCOLS[props.state.protocol].leaderless
+      ? tr`Key-value pairs, counters and sets that merge without consensus`
+      : tr`Key-value pairs, locks, queues and counters, with client sessions`,
+  },
   ...optionRows(props.state, props.isLive).map((option) => ({ key: option.key, option })),
 ])
 const outdated = computed(() =>
   props.isLive && !isOperationInProgress(props.state.operation) ? outdatedMembers(props.state) : [],
 )
 const unknownOf = ({ inForce }: OptionRow): string =>
-  inForce.kind === 'unknown' ? t(`options.unknown.${inForce.why}`) : ''
+  inForce.kind === 'unknown' ? labelIn(OPTION_UNKNOWN_LABELS, inForce.why) : ''
 const columns = computed((): Column<(typeof lines.value)[number]>[] => [
   {
     id: 'option',
-    text: t('options.columns.option'),
+    text: tr`Option`,
     width: '22%',
     isHeader: true,
-    value: (row) => t(`options.names.${row.key}`),
+    value: (row) => findLabel(OPTION_NAME_LABELS, row.key) ?? row.key,
   },
-  { id: 'inForce', text: t('options.columns.inForce'), width: '28%', value: (row) => row.text },
-  { id: 'change', text: t('options.columns.change') },
+  { id: 'inForce', text: tr`Current value`, width: '28%', value: (row) => row.text },
+  { id: 'change', text: tr`How to change` },
 ])
 </script>
 
 <template>
   <div class="options">
     <Notice v-if="outdated.length > 0" class="told" severity="warning">
-      {{ t('options.outdated', { names: outdated.join(', ') }) }}
+      {{ tr`Members still using the old values: ${outdated.join(', ')}.` }}
       <template #actions
-        ><Button size="s" :disabled="disabled" @press="emit('goOn')">{{ t('options.goOn') }}</Button></template
+        ><Button size="s" :disabled="disabled" @press="emit('goOn')">{{ tr`Resume…` }}</Button></template
       >
     </Notice>
-    <DataTable :label="t('options.caption')" :rows="lines" :columns="columns" :row-key="(row) => row.key">
+    <DataTable :label="tr`Cluster options`" :rows="lines" :columns="columns" :row-key="(row) => row.key">
       <template #cell-inForce="{ row: { option } }">
         <div v-if="option" class="value">
           <template v-if="option.inForce.kind === 'all'"
-            ><span>{{ textOf(option.inForce.value) }}</span
-            ><Badge v-if="option.isDefault">{{ t('options.default') }}</Badge
-            ><small v-if="option.usual">{{ t('options.usual', { value: textOf(option.usual) }) }}</small></template
+            ><span>{{ textOf(option.inForce.value) }}</span><Badge v-if="option.isDefault">{{ tr`default` }}</Badge
+            ><small v-if="option.usual">{{ tr`default ${textOf(option.usual)}` }}</small></template
           >
           <ul v-else-if="option.inForce.kind === 'differs'" class="views">
             <li v-for="view of option.inForce.views" :key="textOf(view.value)">
@@ -62,12 +67,12 @@ const columns = computed((): Column<(typeof lines.value)[number]>[] => [
           <small v-if="option.inForce.kind === 'unknown' && option.next === null" class="next">{{
             unknownOf(option)
           }}</small>
-          <small v-if="option.next" class="next">{{ t('options.next', { value: textOf(option.next) }) }}</small>
+          <small v-if="option.next" class="next">{{ tr`${textOf(option.next)} after the next start` }}</small>
         </div>
       </template>
       <template #cell-change="{ row }">
-        <span class="q-muted">{{ t(`options.changes.${row.option?.change ?? 'fixed'}`) }}</span> <small>{{
-          t(`options.why.${row.key}`)
+        <span class="q-muted">{{ labelIn(OPTION_CHANGE_LABELS, row.option?.change ?? 'fixed') }}</span> <small>{{
+          findLabel(OPTION_WHY_LABELS, row.key) ?? row.key
         }}</small>
       </template>
     </DataTable>

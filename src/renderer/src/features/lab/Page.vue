@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The lab of a managed cluster: inject faults on the left, and see their impact on the right. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { FlaskConicalOff, HeartPulse } from 'lucide-vue-next'
 import { isOperationInProgress } from '#contract/managed-change'
 import {
@@ -14,6 +13,7 @@ import {
   useTime,
 } from '../../composables'
 import { drawingLinks, drawingNodes } from '../../composables/drawing/drawing'
+import { MEMBER_ACTION_LABELS } from '../../composables/labels/managed'
 import { actionsFor, isDestructive } from '../../composables/managed/actions'
 import { useManagedCluster } from '../../composables/managed/useManagedCluster'
 import { Button, EmptyState, FailureNotice, LoadingState, Notice, Segmented } from '../../ui'
@@ -33,10 +33,11 @@ import { faultRows } from './faults'
 import { linkFaultOf } from './model'
 import { useLoad } from './useLoad'
 import { useStable } from '../../composables/moments/useStable'
+import { labelIn, locale, tr } from '../../ui/i18n'
+import { COCKPIT_VIEW_LABELS } from './labels'
 
 const VIEWS = ['cockpit', 'links', 'probe'] as const
 const props = defineProps<{ clusterId: string }>()
-const { t, locale } = useI18n()
 const operations = useOperations()
 const time = useTime()
 const describeFailure = useFailureFormatter()
@@ -48,15 +49,15 @@ const load = useLoad(props.clusterId)
 const consistencyTest = useConsistencyTest(props.clusterId, managed.state)
 
 const view = ref<(typeof VIEWS)[number]>('cockpit')
-const views = computed(() => VIEWS.map((value) => ({ value, text: t(`cockpit.views.${value}`) })))
+const views = computed(() => VIEWS.map((value) => ({ value, text: labelIn(COCKPIT_VIEW_LABELS, value) })))
 const info = computed(() => clusters.byId(props.clusterId))
 const phase = computed(() => managed.state.value?.phase ?? null)
 const isReadOnly = computed(() => !managed.canAct.value)
 const notRunning = computed(() => isReadOnly.value || phase.value !== 'running')
 const links = computed(() =>
-  derivation.value ? drawingLinks(derivation.value, managed.faults.value, t, locale.value) : [],
+  derivation.value ? drawingLinks(derivation.value, managed.faults.value, locale.value) : [],
 )
-const nodes = useStable(() => drawingNodes(derivation.value?.topology.nodes ?? [], managed.processes.value, t))
+const nodes = useStable(() => drawingNodes(derivation.value?.topology.nodes ?? [], managed.processes.value))
 const members = useStable(() =>
   (derivation.value?.topology.nodes ?? []).map(({ id, name, voter, reachability }) => ({
     id,
@@ -87,14 +88,14 @@ useCommands(
     if (isReadOnly.value) return []
     return [
       ...(managed.faults.value.length > 0
-        ? [{ id: 'lab.heal', text: t('lab.faults.healAll'), group, run: () => void managed.healAll() }]
+        ? [{ id: 'lab.heal', text: tr`Heal all`, group, run: () => void managed.healAll() }]
         : []),
       ...(notRunning.value
         ? []
         : [
             {
               id: 'lab.load',
-              text: t(load.isRunning.value ? 'lab.load.stopLoad' : 'lab.load.start'),
+              text: load.isRunning.value ? tr`Stop the load` : tr`Start the load`,
               group,
               run: () => void (load.isRunning.value ? load.stop() : load.start()),
             },
@@ -102,7 +103,7 @@ useCommands(
       ...(managed.state.value?.nodes ?? []).flatMap((node) =>
         actionsFor(node.state).map((action) => ({
           id: `lab.${action}.${node.nodeId}`,
-          text: `${t(`sandbox.actions.${action}`)} ${node.nodeId}`,
+          text: `${labelIn(MEMBER_ACTION_LABELS, action)} ${node.nodeId}`,
           group,
           danger: isDestructive(action),
           run: () => void managed.node(node.nodeId, action),
@@ -117,18 +118,18 @@ useCommands(
   <EmptyState
     v-if="info && !managed.isManaged.value"
     :icon="FlaskConicalOff"
-    :title="t('lab.notSandbox')"
-    :text="t('lab.notSandboxHint')"
+    :title="tr`The Lab is only available for managed clusters`"
+    :text="tr`Faults are never injected into attached clusters. Start a local cluster to break one safely.`"
   />
   <LoadingState v-else-if="managed.state.value === null && !managed.failure.value" class="pad" />
   <div v-else class="page">
     <FailureNotice
       v-if="managed.failure.value"
       :words="describeFailure(managed.failure.value)"
-      :title="t('lab.unavailable')"
+      :title="tr`The cluster is unreachable`"
     />
     <div class="q-row">
-      <Segmented v-model="view" class="views" :label="t('cockpit.view')" :options="views" />
+      <Segmented v-model="view" class="views" :label="tr`Lab section`" :options="views" />
       <TestToolbar v-if="time.isLive && view === 'probe'" :probe="consistencyTest" :disabled="notRunning" />
       <template v-else-if="time.isLive">
         <LoadButton :load="load" :disabled="notRunning" />
@@ -136,15 +137,17 @@ useCommands(
           :disabled="isReadOnly || managed.faults.value.length === 0"
           :busy="managed.busy.value.has('healAll')"
           @press="managed.healAll"
-          ><template #icon><HeartPulse :size="13" aria-hidden="true" /></template>{{ t('lab.faults.healAll') }}</Button
+          ><template #icon><HeartPulse :size="13" aria-hidden="true" /></template>{{ tr`Heal all` }}</Button
         >
       </template>
     </div>
     <Notice v-if="outdated && time.isLive && !isOperationInProgress(managed.state.value?.operation ?? null)">
-      {{ t('lab.life.outdated', { names: outdated }) }}
+      {{
+        tr`An older version of Quorate started ${outdated}. Upgrading will restart the outdated members one at a time, the leader last.`
+      }}
       <template #actions
         ><Button size="s" :disabled="notRunning" @press="operations.plan(clusterId, 'upgrade')">{{
-          t('lab.life.upgrade')
+          tr`Upgrade…`
         }}</Button></template
       >
     </Notice>
@@ -157,7 +160,7 @@ useCommands(
     />
     <ConsistencyTestTab v-if="view === 'probe'" :probe="consistencyTest" @moment="view = 'cockpit'" />
     <div v-else class="cockpit">
-      <section class="bench" :aria-label="t('lab.drawing')">
+      <section class="bench" :aria-label="tr`Diagram`">
         <LabDrawing
           v-if="nodes.length"
           :sandbox="managed"
@@ -168,10 +171,14 @@ useCommands(
           @aim="onSelectLink"
           @split="onSplit"
         />
-        <EmptyState v-else :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />
+        <EmptyState
+          v-else
+          :title="tr`No member has responded yet`"
+          :text="tr`Members appear here as soon as one of them responds.`"
+        />
         <div v-if="view === 'links' && time.isLive" class="below forms">
-          <section :aria-label="t('lab.link.heading')">
-            <h2>{{ t('lab.link.heading') }}</h2>
+          <section :aria-label="tr`Link fault`">
+            <h2>{{ tr`Link fault` }}</h2>
             <LinkForm
               :members="members"
               :aim="targetLink"
@@ -180,8 +187,8 @@ useCommands(
               @apply="managed.addFault(linkFaultOf($event))"
             />
           </section>
-          <section :aria-label="t('lab.partition.heading')">
-            <h2>{{ t('lab.partition.heading') }}</h2>
+          <section :aria-label="tr`Partition`">
+            <h2>{{ tr`Partition` }}</h2>
             <PartitionEditor
               :members="members"
               :needed="
@@ -198,7 +205,11 @@ useCommands(
           </section>
         </div>
         <div v-else class="below">
-          <p v-if="derivation?.shards" class="faint roles">{{ t('shards.roles') }}</p>
+          <p v-if="derivation?.shards" class="faint roles">
+            {{
+              tr`The roles and terms shown belong to the configuration group. The Shards page shows the other groups.`
+            }}
+          </p>
           <MemberStrip :sandbox="managed" :nodes="nodes" />
           <ByzantineFaultList
             v-if="managed.toleratesByzantine.value && time.isLive"

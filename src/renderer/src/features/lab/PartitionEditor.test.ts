@@ -1,14 +1,11 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
-import { createI18n } from 'vue-i18n'
 import PartitionEditor from './PartitionEditor.vue'
 
-const i18n = createI18n({ legacy: false, locale: 'en', missingWarn: false, fallbackWarn: false, messages: { en: {} } })
 const members = ['n1', 'n2', 'n3'].map((id) => ({ id, name: id, voter: true, answers: true }))
 const edit = (over: object = {}) =>
   mount(PartitionEditor, {
     props: { members, needed: 2, proposal: null, disabled: false, busy: false, ...over },
-    global: { plugins: [i18n] },
     attachTo: document.body,
   })
 const groupOf = (editor: ReturnType<typeof edit>, id: string): number =>
@@ -27,7 +24,7 @@ it('cannot be asked for while everyone is in one group', () =>
 it('counts no vote of a member that is down', async () => {
   const editor = edit({ members: members.map((member) => ({ ...member, answers: member.id !== 'n2' })) })
   await editor.find('[data-member="n3"]').trigger('keydown', { key: '2' })
-  expect(editor.find('.verdict').text()).toBe('lab.partition.nobody')
+  expect(editor.find('.verdict').text()).toBe('No group has a quorum: writes will stop.')
 })
 it('takes over a line drawn through the picture', async () => {
   const editor = edit()

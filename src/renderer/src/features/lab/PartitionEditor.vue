@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Edits a network partition: members are dragged into groups, or moved with the arrow keys. */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Button } from '../../ui'
 import {
   assignmentOf,
@@ -14,6 +13,7 @@ import {
   type Assignment,
 } from './model'
 import type { PartitionFault } from '#contract/managed'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{
   members: readonly { readonly id: string; readonly name: string; readonly voter: boolean; readonly answers: boolean }[]
@@ -24,7 +24,6 @@ const props = defineProps<{
   busy: boolean
 }>()
 const emit = defineEmits<{ apply: [fault: PartitionFault] }>()
-const { t } = useI18n()
 const root = useTemplateRef<HTMLElement>('root')
 const assignment = ref<Assignment>(singleGroupAssignment(props.members.map((member) => member.id)))
 watch(
@@ -52,21 +51,24 @@ const lists = computed(() =>
 )
 const fault = computed(() => partitionOf(assignment.value))
 const verdict = computed(() => {
-  if (!fault.value) return t('lab.partition.whole')
+  if (!fault.value) return tr`All members can reach each other.`
   // If every write must reach all `holders`, a group stays writable with all of them, or with one of them and enough
   // votes to exclude the others.
   const { holders = [], needed } = props
   const groups = lists.value
     .map(votes)
     .map((ids) => (holders.length === 0 || holders.some((id) => ids.includes(id)) ? ids : []))
-  if (groups.filter(({ length }) => length >= needed).length > 1) return t('lab.partition.several')
+  if (groups.filter(({ length }) => length >= needed).length > 1)
+    return tr`Several groups will keep accepting writes, which may cause conflicts.`
   const deciding =
     quorumGroup(groups, needed) ??
     quorumGroup(
       groups.map((ids) => ids.filter((id) => holders.includes(id))),
       Math.max(1, holders.length),
     )
-  return deciding === null ? t('lab.partition.nobody') : t('lab.partition.deciding', { group: deciding + 1 })
+  return deciding === null
+    ? tr`No group has a quorum: writes will stop.`
+    : tr`Group ${deciding + 1} has a quorum and stays available.`
 })
 const over = ref<number | null>(null)
 
@@ -100,7 +102,11 @@ async function onKey(event: KeyboardEvent, id: string): Promise<void> {
 
 <template>
   <div ref="root" class="editor">
-    <p class="faint">{{ t('lab.partition.hint') }}</p>
+    <p class="faint">
+      {{
+        tr`Drag members into groups, or move them with the left and right arrow keys. Groups cannot reach each other.`
+      }}
+    </p>
     <div class="groups">
       <div
         v-for="(list, group) of lists"
@@ -108,12 +114,12 @@ async function onKey(event: KeyboardEvent, id: string): Promise<void> {
         class="group"
         :class="{ over: over === group }"
         role="group"
-        :aria-label="t('lab.partition.group', { group: group + 1 })"
+        :aria-label="tr.context('lab')`Group ${group + 1}`"
         @dragover.prevent="over = group"
         @dragleave="over = null"
         @drop.prevent="onDrop($event, group)"
       >
-        <h3>{{ t('lab.partition.group', { group: group + 1 }) }}</h3>
+        <h3>{{ tr.context('lab')`Group ${group + 1}` }}</h3>
         <button
           v-for="member of list"
           :key="member.id"
@@ -122,7 +128,7 @@ async function onKey(event: KeyboardEvent, id: string): Promise<void> {
           :data-member="member.id"
           :draggable="!disabled"
           :disabled="disabled"
-          :aria-label="t('lab.partition.member', { name: member.name, group: group + 1 })"
+          :aria-label="tr`${member.name}, in group ${group + 1}. Use the left and right arrow keys to move it.`"
           @dragstart="onDrag($event, member.id)"
           @keydown="onKey($event, member.id)"
         >
@@ -138,14 +144,14 @@ async function onKey(event: KeyboardEvent, id: string): Promise<void> {
         :disabled="disabled || !fault"
         :busy="busy"
         @press="fault && emit('apply', fault)"
-        >{{ t('lab.partition.apply') }}</Button
+        >{{ tr`Partition` }}</Button
       >
       <Button
         size="s"
         variant="quiet"
         :disabled="groupsOf(assignment).length < 2"
         @press="assignment = singleGroupAssignment(members.map((member) => member.id))"
-        >{{ t('lab.partition.reset') }}</Button
+        >{{ tr`Merge all groups` }}</Button
       >
     </div>
   </div>

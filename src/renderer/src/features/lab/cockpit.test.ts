@@ -34,13 +34,12 @@ it('shows nothing in the past that came later, and no latency where nothing comp
 it('counts on while nobody leads, and leaves out requests that nobody counted', () => {
   const line = (cost: Partial<IncidentCost>): string =>
     costSummary({ leaderlessMs: 180, leaderlessSinceMs: null, requests: null, ...cost }, 1_000, {
-      translate: (key, values) => `${key}(${Object.values(values).join()})`,
       span: String,
       number: String,
     })
-  expect(line({})).toBe('leaderless(180)')
-  expect(line({ leaderlessSinceMs: 900 })).toBe('counting(280)')
+  expect(line({})).toBe('Without a leader for 180.')
+  expect(line({ leaderlessSinceMs: 900 })).toBe('Without a leader for 280 …')
   expect(line({ requests: { waited: 9, failed: 2, writesWaited: 4, writesFailed: 0 } })).toBe(
-    'both(180,failed(waited(9),2))',
+    'Without a leader for 180, 9 requests waited, 2 failed.',
   )
 })

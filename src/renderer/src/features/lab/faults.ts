@@ -1,6 +1,7 @@
-/** The faults injected in the Lab, each with its impact. Pure. */
+/** The faults injected in the Lab, each with its impact. */
 import type { Incident, IncidentCost } from '#contract/incidents'
 import type { ActiveFault } from '#contract/managed'
+import { tr } from '../../ui/i18n'
 
 /** Older faults that have ended appear only on the incidents page. */
 const ROWS_MAX = 30
@@ -44,7 +45,6 @@ export function faultRows(
 }
 
 export interface CostFormatters {
-  readonly translate: (key: string, parameters: Record<string, string>, count?: number) => string
   readonly span: (ms: number) => string
   readonly number: (value: number) => string
 }
@@ -53,15 +53,25 @@ export interface CostFormatters {
 export function costSummary(
   { leaderlessMs, leaderlessSinceMs, requests, hasNoElections }: IncidentCost,
   nowMs: number,
-  { translate, span, number }: CostFormatters,
+  { span, number }: CostFormatters,
 ): string {
-  const keyOf = (key: string): string => (hasNoElections ? `unelected.${key}` : key)
-  if (leaderlessSinceMs !== null)
-    return translate(keyOf('counting'), { span: span(leaderlessMs + Math.max(0, nowMs - leaderlessSinceMs)) })
-  if (requests === null) return translate(keyOf(leaderlessMs > 0 ? 'leaderless' : 'led'), { span: span(leaderlessMs) })
-  const waited = translate('waited', { count: number(requests.waited) }, requests.waited)
-  return translate(keyOf(leaderlessMs > 0 ? 'both' : 'ledBoth'), {
-    span: span(leaderlessMs),
-    requests: requests.failed > 0 ? translate('failed', { waited, count: number(requests.failed) }) : waited,
-  })
+  if (leaderlessSinceMs !== null) {
+    const soFar = span(leaderlessMs + Math.max(0, nowMs - leaderlessSinceMs))
+    return hasNoElections ? tr`Without writes for ${soFar} …` : tr`Without a leader for ${soFar} …`
+  }
+  const lasted = span(leaderlessMs)
+  if (requests === null) {
+    if (leaderlessMs === 0) return hasNoElections ? tr`Writes continued.` : tr`No leader lost.`
+    return hasNoElections ? tr`Without writes for ${lasted}.` : tr`Without a leader for ${lasted}.`
+  }
+  const count = number(requests.waited)
+  const waited =
+    requests.waited === 0
+      ? tr`no request waited`
+      : requests.waited === 1
+        ? tr`${count} request waited`
+        : tr`${count} requests waited`
+  const felt = requests.failed > 0 ? tr`${waited}, ${number(requests.failed)} failed` : waited
+  if (leaderlessMs === 0) return hasNoElections ? tr`Writes continued, ${felt}.` : tr`No leader lost, ${felt}.`
+  return hasNoElections ? tr`Without writes for ${lasted}, ${felt}.` : tr`Without a leader for ${lasted}, ${felt}.`
 }

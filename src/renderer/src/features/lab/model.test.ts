@@ -79,11 +79,7 @@ describe('link faults', () => {
   })
   it('say in words what they do', () => {
     const fault = linkFaultOf({ ...draft, bothWays: false, latencyMs: 80, jitterMs: 10, lossPercent: 5 })
-    expect(faultTexts({ id: 'f', sinceMs: 0, fault })).toEqual([
-      { key: 'linkOne', parameters: { from: 'n1', to: 'n2' } },
-      { key: 'latencyJitter', parameters: { ms: 80, jitter: 10 } },
-      { key: 'loss', parameters: { percent: 5 } },
-    ])
+    expect(faultTexts({ id: 'f', sinceMs: 0, fault })).toEqual(['n1 to n2', '+80 ± 10 ms latency', '5 % loss'])
   })
 })
 

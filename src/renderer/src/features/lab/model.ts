@@ -1,6 +1,20 @@
 /** Converts faults and load settings between their form drafts and the contract's types. Pure. */
 import type { ActiveFault, LinkFault, PartitionFault } from '#contract/managed'
 import type { LoadSettings } from '#contract/load'
+import { t } from '#core/base'
+import { labelIn, tr } from '../../ui/i18n'
+
+const byzantineFaultLabels = (node: string | number) => ({
+  equivocate: t`${node} is equivocating`,
+  forge: t`${node} is forging messages`,
+  silent: t`${node} is staying silent`,
+})
+
+const processFaultLabels = (node: string | number) => ({
+  paused: t.context('lab')`${node} is paused`,
+  killed: t`${node} was killed`,
+  stopped: t`${node} was stopped`,
+})
 
 export interface LinkDraft {
   readonly from: string
@@ -92,30 +106,19 @@ export function quorumGroup(groups: readonly (readonly string[])[], needed: numb
   return index === -1 ? null : index
 }
 
-export interface FaultText {
-  readonly key: string
-  readonly parameters: Readonly<Record<string, string | number>>
-}
-
-/** Describes a fault as message keys with parameters, one per effect. */
-export function faultTexts({ fault }: ActiveFault): readonly FaultText[] {
-  if (fault.kind === 'partition')
-    return [{ key: 'partition', parameters: { groups: fault.groups.map((group) => group.join(' ')).join('  ┆  ') } }]
-  if (fault.kind === 'lying') return [{ key: `lying.${fault.lie}`, parameters: { node: fault.nodeId } }]
-  if (fault.kind !== 'link') return [{ key: fault.kind, parameters: { node: fault.nodeId } }]
-  const ends = { from: fault.from, to: fault.to }
-  const texts: FaultText[] = [{ key: fault.bothWays ? 'linkBoth' : 'linkOne', parameters: ends }]
-  if (fault.cut) return [...texts, { key: 'cut', parameters: {} }]
-  if (fault.latencyMs > 0 || fault.jitterMs > 0)
-    texts.push({
-      key: fault.jitterMs > 0 ? 'latencyJitter' : 'latency',
-      parameters: { ms: fault.latencyMs, jitter: fault.jitterMs },
-    })
-  if (fault.loss > 0) texts.push({ key: 'loss', parameters: { percent: Math.round(fault.loss * 1000) / 10 } })
-  if (fault.duplication)
-    texts.push({ key: 'duplication', parameters: { percent: Math.round(fault.duplication * 1000) / 10 } })
-  if (fault.bytesPerSecondMax !== null)
-    texts.push({ key: 'bandwidth', parameters: { kilobytes: Math.round(fault.bytesPerSecondMax / 1000) } })
+/** Describes a fault, with one phrase for each effect. */
+export function faultTexts({ fault }: ActiveFault): readonly string[] {
+  if (fault.kind === 'partition') return [tr`Partition: ${fault.groups.map((group) => group.join(' ')).join('  ┆  ')}`]
+  if (fault.kind === 'lying') return [labelIn(byzantineFaultLabels(fault.nodeId), fault.lie)]
+  if (fault.kind !== 'link') return [labelIn(processFaultLabels(fault.nodeId), fault.kind)]
+  const { from, to, latencyMs, jitterMs } = fault
+  const texts = [fault.bothWays ? tr.context('lab')`${from} and ${to}` : tr.context('lab')`${from} to ${to}`]
+  if (fault.cut) return [...texts, tr`cut`]
+  if (jitterMs > 0) texts.push(tr`+${latencyMs} ± ${jitterMs} ms latency`)
+  else if (latencyMs > 0) texts.push(tr`+${latencyMs} ms latency`)
+  if (fault.loss > 0) texts.push(tr`${Math.round(fault.loss * 1000) / 10} % loss`)
+  if (fault.duplication) texts.push(tr`${Math.round(fault.duplication * 1000) / 10} % duplicated`)
+  if (fault.bytesPerSecondMax !== null) texts.push(tr`at most ${Math.round(fault.bytesPerSecondMax / 1000)} kB/s`)
   return texts
 }
 

@@ -1,9 +1,11 @@
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
   clusterPages: [
     {
       name: 'lab',
+      label: t`Lab`,
       order: 60,
       component: () => import('./Page.vue'),
       appliesTo: ({ isManaged }) => isManaged,
@@ -17,7 +19,7 @@ export default {
       order: 81,
       component: () => import('./MembersPage.vue'),
       appliesTo: ({ isManaged }) => isManaged,
-      label: () => 'topology.members',
+      label: t`Members`,
     },
   ],
 } satisfies FeaturePages

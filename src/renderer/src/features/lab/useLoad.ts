@@ -1,13 +1,12 @@
 /** The live state and controls of a cluster's load generator. */
 import { computed, shallowRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { LOAD_DEFAULTS, type LoadSettings, type LoadState } from '#contract/load'
 import { useConsole, useStream, useToasts } from '../../composables'
+import { tr } from '../../ui/i18n'
 
 export type Load = ReturnType<typeof useLoad>
 
 export function useLoad(clusterId: string) {
-  const { t } = useI18n()
   const client = useConsole()
   const toasts = useToasts()
   /** Null until the console has published a state. */
@@ -30,9 +29,9 @@ export function useLoad(clusterId: string) {
     busy,
     isRunning: computed(() => state.value?.running === true),
     start: (settings = state.value?.settings ?? LOAD_DEFAULTS) =>
-      act(t('lab.load.failed.start'), () => client.call('load.start', { clusterId, settings })),
+      act(tr`Could not start the load`, () => client.call('load.start', { clusterId, settings })),
     adjust: (settings: LoadSettings) =>
-      act(t('lab.load.failed.adjust'), () => client.call('load.adjust', { clusterId, settings })),
-    stop: () => act(t('lab.load.failed.stop'), () => client.call('load.stop', { clusterId })),
+      act(tr`Could not change the load`, () => client.call('load.adjust', { clusterId, settings })),
+    stop: () => act(tr`Could not stop the load`, () => client.call('load.stop', { clusterId })),
   }
 }

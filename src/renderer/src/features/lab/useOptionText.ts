@@ -1,30 +1,30 @@
-import { useI18n } from 'vue-i18n'
 import { useFormat } from '../../composables'
+import { OPTION_WAY_LABELS } from '../../composables/labels/managed'
+import { findLabel, tr } from '../../ui/i18n'
 import type { DisplayValue } from './options'
 
 /** Returns a function that formats an option value in the user's language. */
 export function useOptionText(): (value: DisplayValue) => string {
-  const { t } = useI18n({ useScope: 'global' })
   const format = useFormat()
-  const milliseconds = (value: number): string => `${format.value.number(value)} ${t('ui.units.ms')}`
+  const milliseconds = (value: number): string => `${format.value.number(value)} ${tr`ms`}`
   return (shown) => {
     switch (shown.kind) {
       case 'choice':
-        return t(`options.ways.${shown.value}`)
+        return findLabel(OPTION_WAY_LABELS, shown.value) ?? shown.value
       case 'switch':
-        return t(shown.value ? 'options.on' : 'options.off')
+        return shown.value ? tr`On` : tr`Off`
       case 'members':
-        return shown.value.length === 0 ? t('options.nobody') : shown.value.join(', ')
+        return shown.value.length === 0 ? tr.context('options')`None` : shown.value.join(', ')
       case 'entries':
-        return `${format.value.number(shown.value)} ${t('options.units.entries')}`
+        return `${format.value.number(shown.value)} ${tr`entries`}`
       case 'quorum':
-        return shown.value === 0 ? t('options.majority') : format.value.number(shown.value)
+        return shown.value === 0 ? tr`Majority` : format.value.number(shown.value)
       case 'bytes':
         return format.value.bytes(shown.value)
       case 'milliseconds':
         return milliseconds(shown.value)
       case 'range':
-        return t('options.range', { from: format.value.number(shown.fromMs), to: milliseconds(shown.toMs) })
+        return tr`${format.value.number(shown.fromMs)} to ${milliseconds(shown.toMs)}`
     }
   }
 }

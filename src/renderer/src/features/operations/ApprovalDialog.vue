@@ -1,27 +1,18 @@
 <script setup lang="ts">
 /** Shows what an approval covers. Somebody else approves it here, and an approved plan can be applied. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isSamePerson, personOf, type Approval } from '#contract/approvals'
-import {
-  useAccess,
-  useConsole,
-  useFailureFormatter,
-  useFormat,
-  useOperations,
-  useRequest,
-  useTranslation,
-} from '../../composables'
+import { useAccess, useConsole, useFailureFormatter, useFormat, useOperations, useRequest } from '../../composables'
 import { PREFLIGHT } from '../../composables/operations/usePlanning'
 import ExplanationNotice from '../../components/operations/ExplanationNotice.vue'
 import PlanDetails from '../../components/operations/PlanDetails.vue'
 import { Button, Dialog, FailureNotice, Field, LoadingState, Notice, TextInput } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
 
 const props = defineProps<{ approval: Approval }>()
 const emit = defineEmits<{ close: [] }>()
-const { t } = useI18n()
 const [access, client, operations] = [useAccess(), useConsole(), useOperations()]
-const [format, formatFailure, translate] = [useFormat(), useFailureFormatter(), useTranslation()]
+const [format, formatFailure] = [useFormat(), useFailureFormatter()]
 const { id, clusterId, author, digest } = props.approval
 
 const loading = useRequest((signal) => client.call('operations.get', { id }, { signal, ...PREFLIGHT }))
@@ -56,8 +47,8 @@ const failure = computed(() => loading.failure.value ?? approving.failure.value 
   <Dialog
     :open="true"
     :width-px="760"
-    :title="`${t('approvals.title')} · ${id}`"
-    :description="t('approvals.requested', { author: personOf(author), when: format.clock(approval.expiresAtMs) })"
+    :title="`${tr`Requests for approval`} · ${id}`"
+    :description="tr`Requested by ${personOf(author)}, valid until ${format.clock(approval.expiresAtMs)}`"
     @update:open="emit('close')"
   >
     <fieldset v-if="plan" disabled><PlanDetails :plan="plan" :waived="waived" /></fieldset>
@@ -68,24 +59,26 @@ const failure = computed(() => loading.failure.value ?? approving.failure.value 
         <FailureNotice v-if="failure" :words="formatFailure(failure)" />
         <ExplanationNotice v-if="refusal" :explanation="refusal" />
         <Notice v-if="approval.approvedBy">
-          {{ t('approvals.approvedBy', { name: personOf(approval.approvedBy) }) }}
-          <template v-if="digest !== null" #detail>{{ t('approvals.repeat', { author: personOf(author) }) }}</template>
+          {{ tr`Approved by ${personOf(approval.approvedBy)}` }}
+          <template v-if="digest !== null" #detail>{{
+            tr`${personOf(author)} can now retry this change. The approval is valid for one use.`
+          }}</template>
         </Notice>
-        <Notice v-else-if="isOwn">{{ t('approvals.own') }}</Notice>
+        <Notice v-else-if="isOwn">{{ tr`Someone else must approve your request.` }}</Notice>
         <Field
           v-if="approval.approvedBy && isAllowed && plan?.needsConfirmation"
-          :label="t('ui.typeToConfirm', { name: plan.clusterName })"
+          :label="tr`Type “${plan.clusterName}” to confirm`"
           ><TextInput v-model="typedName" mono @enter="isConfirmed && !applying.busy.value && applying.run()"
         /></Field>
         <div class="q-row end">
-          <Button @press="emit('close')">{{ t('ui.close') }}</Button>
+          <Button @press="emit('close')">{{ tr`Close` }}</Button>
           <Button
             v-if="isAllowed && !approval.approvedBy"
             variant="primary"
             :disabled="isOwn || (digest === null && !plan)"
             :busy="approving.busy.value"
             @press="approving.run()"
-            >{{ t('approvals.approve') }}</Button
+            >{{ tr`Approve` }}</Button
           >
           <Button
             v-else-if="isAllowed && plan"
@@ -93,7 +86,7 @@ const failure = computed(() => loading.failure.value ?? approving.failure.value 
             :disabled="!isConfirmed"
             :busy="applying.busy.value"
             @press="applying.run()"
-            >{{ t('operate.apply.apply') }}</Button
+            >{{ tr.context('operate')`Apply` }}</Button
           >
         </div>
       </div>

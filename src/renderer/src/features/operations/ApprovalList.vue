@@ -1,17 +1,16 @@
 <script setup lang="ts">
 /** The changes of a cluster that await a second person, or have been approved and not yet run. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { personOf } from '#contract/approvals'
-import { useFormat, useOperations, useTranslation } from '../../composables'
+import { useFormat, useOperations } from '../../composables'
 import { useApprovals } from '../../composables/operations/useApprovals'
 import { Badge, Button, Panel } from '../../ui'
 import { useNow } from '../../ui/clock'
+import { tr, translate } from '../../ui/i18n'
 import ApprovalDialog from './ApprovalDialog.vue'
 
 const props = defineProps<{ clusterId: string }>()
-const { t } = useI18n()
-const [format, operations, translate, nowMs] = [useFormat(), useOperations(), useTranslation(), useNow()]
+const [format, operations, nowMs] = [useFormat(), useOperations(), useNow()]
 const all = useApprovals(props.clusterId)
 const shown = computed(() =>
   all.value.filter(
@@ -23,19 +22,17 @@ const opened = computed(() => shown.value.find(({ id }) => id === openedId.value
 </script>
 
 <template>
-  <Panel v-if="shown.length > 0" :heading="t('approvals.title')">
+  <Panel v-if="shown.length > 0" :heading="tr`Requests for approval`">
     <ul>
       <li v-for="{ id, summary, author, expiresAtMs, approvedBy } of shown" :key="id">
         <div>
           <b>{{ translate(summary) }}</b> <code class="faint">{{ id }}</code>
-          <small>{{ t('approvals.requested', { author: personOf(author), when: format.clock(expiresAtMs) }) }}</small>
+          <small>{{ tr`Requested by ${personOf(author)}, valid until ${format.clock(expiresAtMs)}` }}</small>
         </div>
         <Badge :tone="approvedBy ? 'ok' : 'neutral'">{{
-          approvedBy ? t('approvals.approvedBy', { name: personOf(approvedBy) }) : t('approvals.pending')
+          approvedBy ? tr`Approved by ${personOf(approvedBy)}` : tr`Awaiting approval`
         }}</Badge>
-        <Button size="s" :aria-label="`${t('approvals.review')}: ${id}`" @press="openedId = id"
-          >{{ t('approvals.review') }}…</Button
-        >
+        <Button size="s" :aria-label="`${tr`Review`}: ${id}`" @press="openedId = id">{{ tr`Review` }}…</Button>
       </li>
     </ul>
     <ApprovalDialog v-if="opened" :approval="opened" @close="openedId = null" />

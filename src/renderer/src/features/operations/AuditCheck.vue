@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** Verifies the hash chain of the whole audit log, optionally against a head that was noted earlier. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useConsole, useFailureFormatter, useFormat, useRequest } from '../../composables'
 import { Button, CopyButton, FailureNotice, Field, Notice, Panel, TextInput } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { verifyFaultLabels } from './labels'
 
-const { t } = useI18n()
 const format = useFormat()
 const formatFailure = useFailureFormatter()
 const client = useConsole()
@@ -25,33 +25,47 @@ function verify(): void {
 </script>
 
 <template>
-  <Panel :heading="t('operations.verify.heading')" :note="t('operations.verify.note')">
+  <Panel :heading="tr`Integrity`" :note="tr`Each entry is chained to the previous one by its hash.`">
     <div class="check">
-      <Field :label="t('operations.verify.head')" :error="isValid ? null : t('operations.verify.invalid')">
+      <Field :label="tr`Earlier head hash`" :error="isValid ? null : tr`A head hash must have 64 hexadecimal digits.`">
         <div class="line">
-          <TextInput v-model="typedHead" mono :placeholder="t('operations.verify.headHint')" @enter="verify" />
-          <Button :busy="busy" :disabled="!isValid" @press="verify">{{ t('operations.verify.run') }}</Button>
+          <TextInput
+            v-model="typedHead"
+            mono
+            :placeholder="tr`Optional; detects entries removed from the end of the log`"
+            @enter="verify"
+          />
+          <Button :busy="busy" :disabled="!isValid" @press="verify">{{ tr`Verify` }}</Button>
         </div>
       </Field>
       <FailureNotice v-if="failure" :words="formatFailure(failure)" />
-      <Notice v-else-if="verdict?.fault" severity="critical" :title="t('operations.verify.broken')">{{
-        t(`operations.verify.faults.${verdict.fault.kind}`, { line: format.number(verdict.fault.line) })
+      <Notice v-else-if="verdict?.fault" severity="critical" :title="tr`The audit log has been altered.`">{{
+        labelIn(verifyFaultLabels(format.number(verdict.fault.line)), verdict.fault.kind)
       }}</Notice>
-      <Notice v-else-if="verdict" :title="t('operations.verify.intact')">
-        {{ t('operations.verify.entries', { count: format.number(verdict.entries) }, verdict.entries) }}
+      <Notice v-else-if="verdict" :title="tr`The audit log is intact.`">
+        {{
+          verdict.entries === 1
+            ? tr`${format.number(verdict.entries)} entry was checked.`
+            : tr`${format.number(verdict.entries)} entries were checked.`
+        }}
         <template v-if="verdict.head !== null" #detail
-          >{{ t('operations.verify.noteHead') }} <code>{{ verdict.head }}</code></template
+          >{{ tr`Store this head hash elsewhere, to verify against it later:` }}
+          <code>{{ verdict.head }}</code></template
         >
         <template v-if="verdict.head !== null" #actions
-          ><CopyButton :text="verdict.head" :label="t('operations.verify.copy')"
+          ><CopyButton :text="verdict.head" :label="tr`Copy the head hash`"
         /></template>
       </Notice>
       <Notice
         v-if="verdict?.redaction && !verdict.fault"
         :severity="verdict.redaction.isAfterHead ? 'warning' : 'info'"
       >
-        {{ t('operations.verify.redacted', { lines: verdict.redaction.lines.join(', ') }) }}
-        <template v-if="verdict.redaction.isAfterHead" #detail>{{ t('operations.verify.olderHead') }}</template>
+        {{
+          tr`Secrets that an earlier release wrote were removed from these lines: ${verdict.redaction.lines.join(', ')}.`
+        }}
+        <template v-if="verdict.redaction.isAfterHead" #detail>{{
+          tr`Your head hash is older, and does not vouch for them or for the lines before them. Store the new one.`
+        }}</template>
       </Notice>
     </div>
   </Panel>

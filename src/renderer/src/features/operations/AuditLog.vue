@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** The audit log, of this cluster or of the whole console. */
 import { computed, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { namedDetails, type AuditEntry } from '#contract/audit'
+import { FIELD_LABELS } from '../../components/editing/field-labels'
 import {
   useAccess,
   useConnection,
@@ -13,19 +13,27 @@ import {
   useOperations,
   useRequest,
 } from '../../composables'
+import { FAILURE_TEXTS } from '../../composables/failure/labels'
+import { MODE_LABELS, RUN_STATE_LABELS, VERB_INPUT_LABELS } from '../../composables/labels/operations'
 import { Button, Checkbox, DataTable, EmptyState, FailureNotice, LoadingState, Panel, type Column } from '../../ui'
+import { findLabel, tr, type Labels } from '../../ui/i18n'
 import AuditCheck from './AuditCheck.vue'
+import {
+  AUDIT_LOG_ACTION_LABELS,
+  AUDIT_LOG_FIELD_LABELS,
+  AUDIT_LOG_REFUSAL_LABELS,
+  AUDIT_LOG_VERB_LABELS,
+  RESOURCE_KIND_LABELS,
+} from './labels'
 
 const props = defineProps<{ clusterId: string }>()
 const PAGE_ENTRIES = 100
 const ENTRIES_MAX = 10_000
-const FIELD_LABELS = ['auditLog.fields', 'resources.labels.any', 'operate.form.labels', 'resources.labels.cluster']
-/** The details whose values are codes, and the messages that word them. */
-const VALUE_LABELS: Readonly<Record<string, string>> = { verb: 'auditLog.verbs', mode: 'operations.modes' }
+const FIELD_TABLES = [AUDIT_LOG_FIELD_LABELS, FIELD_LABELS['any'], VERB_INPUT_LABELS, FIELD_LABELS['cluster']]
+/** The details whose values are codes, and their labels. */
+const VALUE_LABELS: Readonly<Record<string, Labels>> = { verb: AUDIT_LOG_VERB_LABELS, mode: MODE_LABELS }
 const derivation = useDerivation(() => props.clusterId)
 const access = useAccess()
-const i18n = useI18n()
-const { t } = i18n
 const format = useFormat()
 const formatFailure = useFailureFormatter()
 const client = useConsole()
@@ -56,31 +64,30 @@ watch(
   { immediate: true },
 )
 const columns = computed<readonly Column<AuditEntry>[]>(() => [
-  { id: 'sequence', text: t('operations.audit.sequence'), align: 'end', minor: true, width: '56px' },
-  { id: 'at', text: t('operations.audit.at') },
-  { id: 'caller', text: t('operations.who'), minor: true },
-  ...(isWhole.value
-    ? [{ id: 'cluster', text: t('operations.audit.cluster'), value: (row: AuditEntry) => row.clusterName }]
-    : []),
-  { id: 'action', text: t('operations.audit.action'), value: (row) => actionOf(row) },
-  { id: 'details', text: t('operate.details') },
-  { id: 'outcome', text: t('operations.outcome'), value: (row) => outcomeOf(row) },
+  { id: 'sequence', text: tr`No.`, align: 'end', minor: true, width: '56px' },
+  { id: 'at', text: tr`Time` },
+  { id: 'caller', text: tr`By`, minor: true },
+  ...(isWhole.value ? [{ id: 'cluster', text: tr`Cluster`, value: (row: AuditEntry) => row.clusterName }] : []),
+  { id: 'action', text: tr`Action`, value: (row) => actionOf(row) },
+  { id: 'details', text: tr`Details` },
+  { id: 'outcome', text: tr`Outcome`, value: (row) => outcomeOf(row) },
 ])
-/** Returns the first of these messages that exists. A code without one, as of another version, is split into words. */
-function labelOf(code: string, ...paths: string[]): string {
-  const path = paths.find((each) => i18n.te(each))
-  return path === undefined ? code.replaceAll(/[.-]|(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase() : t(path)
-}
+/** Returns the code's first label in these tables. A code without one, as of another version, is split into words. */
+const labelOf = (code: string, ...tables: readonly (Labels | undefined)[]): string =>
+  tables.map((each) => findLabel(each, code)).find(Boolean) ??
+  code.replaceAll(/[.-]|(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase()
 function actionOf({ action }: AuditEntry): string {
-  const [, kind, verb] = /^([\w-]+)\.(add|change|remove)$/.exec(action) ?? []
-  return i18n.te(`resources.kinds.${kind}`)
-    ? t(`resources.actions.${verb}`, { kind: t(`resources.kinds.${kind}`) })
-    : labelOf(action, `auditLog.actions.${action}`)
+  const [, code = '', verb] = /^([\w-]+)\.(add|change|remove)$/.exec(action) ?? []
+  const kind = findLabel(RESOURCE_KIND_LABELS, code)
+  if (kind === undefined) return labelOf(action, AUDIT_LOG_ACTION_LABELS)
+  return verb === 'add'
+    ? tr`Add ${kind}`
+    : verb === 'change'
+      ? tr`Change ${kind}`
+      : tr.context('resources')`Remove ${kind}`
 }
 const outcomeOf = ({ outcome }: AuditEntry): string =>
-  outcome === 'ok'
-    ? t('auditLog.ok')
-    : labelOf(outcome, `operate.states.${outcome}`, `auditLog.refusals.${outcome}`, `failures.${outcome}.text`)
+  outcome === 'ok' ? tr`Succeeded` : labelOf(outcome, RUN_STATE_LABELS, AUDIT_LOG_REFUSAL_LABELS, FAILURE_TEXTS)
 /** Leaves out the parts of a field's path that only wrap others. */
 const fieldLabelOf = ({ action }: AuditEntry, path: string): string =>
   path
@@ -89,30 +96,30 @@ const fieldLabelOf = ({ action }: AuditEntry, path: string): string =>
     .replace(/^services\.\d+\./, '')
     .replace(/^((input|target|auth|service|settings|spec)\.)+/, '')
     .split('.')
-    .map((part) => labelOf(part, ...FIELD_LABELS.map((table) => `${table}.${part}`)))
+    .map((part) => labelOf(part, ...FIELD_TABLES))
     .join(' › ')
 function detailsOf(entry: AuditEntry) {
   const members = entry.clusterId === props.clusterId ? derivation.value?.topology.nodes : []
   return namedDetails(entry, (memberId) => members?.find(({ id }) => id === memberId)?.name)
 }
 function valueText(path: string, value: AuditEntry['details'][string]): string {
-  if (typeof value === 'boolean') return t(`auditLog.${String(value)}`)
+  if (typeof value === 'boolean') return value ? tr`yes` : tr`no`
   const table = VALUE_LABELS[path]
-  return table === undefined ? String(value) : labelOf(String(value), `${table}.${String(value)}`)
+  return table === undefined ? String(value) : labelOf(String(value), table)
 }
 </script>
 
 <template>
   <AuditCheck v-if="access.canAll('read')" />
   <FailureNotice v-if="failure" :words="formatFailure(failure)" />
-  <Panel flush :heading="t('operations.views.audit')" :aria-busy="busy">
+  <Panel flush :heading="tr`Audit log`" :aria-busy="busy">
     <template #tools>
-      <Checkbox v-model="isWhole" :label="t('operations.audit.whole')" />
-      <Button size="s" variant="quiet" @press="load()">{{ t('operations.audit.refresh') }}</Button>
+      <Checkbox v-model="isWhole" :label="tr`All clusters`" />
+      <Button size="s" variant="quiet" @press="load()">{{ tr`Refresh` }}</Button>
     </template>
     <DataTable
       v-if="entries?.length"
-      :label="t('operations.views.audit')"
+      :label="tr`Audit log`"
       :rows="entries"
       :columns="columns"
       :row-key="(entry) => `${entry.sequence} ${entry.hash}`"
@@ -129,14 +136,14 @@ function valueText(path: string, value: AuditEntry['details'][string]): string {
         </span>
       </template>
     </DataTable>
-    <EmptyState v-else-if="entries" :title="t('operations.audit.none')" />
+    <EmptyState v-else-if="entries" :title="tr`Nothing has been recorded`" />
     <LoadingState v-else-if="!failure" />
     <Button
       v-if="entries?.length === limit && limit < ENTRIES_MAX"
       class="more"
       size="s"
       @press="limit = Math.min(2 * limit, ENTRIES_MAX)"
-      >{{ t('operations.audit.more') }}</Button
+      >{{ tr`Show older entries` }}</Button
     >
   </Panel>
 </template>

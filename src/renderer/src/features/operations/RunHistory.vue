@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The run that is in progress or unfinished, and all runs of a cluster, newest first. */
 import { computed, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { personOf } from '#contract/approvals'
 import { isRunning, type Run } from '#contract/plans'
 import { runTitle } from '#contract/run-title'
@@ -13,18 +12,17 @@ import {
   useFormat,
   useOperations,
   useRequest,
-  useTranslation,
 } from '../../composables'
 import RunActions from '../../components/operations/RunActions.vue'
 import RunProgress from '../../components/operations/RunProgress.vue'
+import { RUN_STATE_LABELS } from '../../composables/labels/operations'
 import { RUN_TONES } from '../../composables/operations/runs'
 import { usePauseText } from '../../composables/operations/usePauseText'
 import { Badge, Button, DataTable, EmptyState, FailureNotice, LoadingState, Panel, type Column } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
 
 const props = defineProps<{ clusterId: string }>()
 const access = useAccess()
-const { t } = useI18n()
-const translate = useTranslation()
 const format = useFormat()
 const formatFailure = useFailureFormatter()
 const pauseText = usePauseText()
@@ -52,19 +50,12 @@ watch(
 const runs = computed(() => operations.of(props.clusterId))
 const current = computed(() => runs.value.slice(0, 1).find((run) => isRunning(run) || run.canContinue))
 const columns = computed<readonly Column<Run>[]>(() => [
-  { id: 'started', text: t('operations.runs.started'), sortBy: (run) => run.startedAtMs },
-  { id: 'summary', text: t('operations.runs.operation') },
-  { id: 'state', text: t('operations.outcome'), sortBy: (run) => run.state },
-  {
-    id: 'pause',
-    text: t('operate.plan.pause'),
-    align: 'end',
-    minor: true,
-    sortBy: (run) => run.pausedForMs,
-    value: pauseText,
-  },
-  { id: 'operator', text: t('operations.who'), minor: true, sortBy: (run) => run.operator },
-  { id: 'reason', text: t('operate.apply.reason'), minor: true },
+  { id: 'started', text: tr.context('operations')`Started`, sortBy: (run) => run.startedAtMs },
+  { id: 'summary', text: tr`Operation` },
+  { id: 'state', text: tr`Outcome`, sortBy: (run) => run.state },
+  { id: 'pause', text: tr`Write pause`, align: 'end', minor: true, sortBy: (run) => run.pausedForMs, value: pauseText },
+  { id: 'operator', text: tr`By`, minor: true, sortBy: (run) => run.operator },
+  { id: 'reason', text: tr`Reason`, minor: true },
 ])
 </script>
 
@@ -74,13 +65,13 @@ const columns = computed<readonly Column<Run>[]>(() => [
     <RunActions class="actions" :run="current" />
   </Panel>
   <FailureNotice v-if="failure" :words="formatFailure(failure)">
-    <template #actions><Button size="s" @press="load()">{{ t('ui.retry') }}</Button></template>
+    <template #actions><Button size="s" @press="load()">{{ tr`Try again` }}</Button></template>
   </FailureNotice>
-  <Panel flush :heading="t('operations.views.runs')" :aria-busy="busy">
+  <Panel flush :heading="tr`History`" :aria-busy="busy">
     <DataTable
       v-if="runs.length > 0"
       openable
-      :label="t('operations.views.runs')"
+      :label="tr`History`"
       :rows="runs"
       :columns="columns"
       :row-key="(run) => run.plan.id"
@@ -89,7 +80,7 @@ const columns = computed<readonly Column<Run>[]>(() => [
       <template #cell-started="{ row }"><time>{{ format.when(row.startedAtMs) }}</time></template>
       <template #cell-summary="{ row }"><span class="text">{{ translate(runTitle(row)) }}</span></template>
       <template #cell-state="{ row }"
-        ><Badge :tone="RUN_TONES[row.state]">{{ t(`operate.states.${row.state}`) }}</Badge></template
+        ><Badge :tone="RUN_TONES[row.state]">{{ labelIn(RUN_STATE_LABELS, row.state) }}</Badge></template
       >
       <template #cell-operator="{ row }"><span translate="no">{{ personOf(row.operator) }}</span></template>
       <template #cell-reason="{ row }"><span class="text" translate="no">{{ row.reason }}</span></template>
@@ -97,8 +88,12 @@ const columns = computed<readonly Column<Run>[]>(() => [
     <LoadingState v-else-if="busy" />
     <EmptyState
       v-else-if="!failure"
-      :title="t('operations.runs.none')"
-      :text="access.can('operate', clusterId) ? t('operations.runs.noneHint') : ''"
+      :title="tr`No operation has run on this cluster`"
+      :text="
+        access.can('operate', clusterId)
+          ? tr`Choose an operation from the Operate menu. You can review its plan before anything changes.`
+          : ''
+      "
     />
   </Panel>
 </template>

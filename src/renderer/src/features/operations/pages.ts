@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
@@ -5,17 +6,11 @@ export default {
     {
       name: 'operations',
       isRecorded: true,
-      tabLabel: 'shell.tabs.operations',
-      label: () => 'operations.views.runs',
+      tabLabel: t`Operations`,
+      label: t`History`,
       order: 70,
       component: () => import('./Page.vue'),
     },
-    {
-      name: 'audit',
-      tab: 'operations',
-      label: () => 'operations.views.audit',
-      order: 71,
-      component: () => import('./Page.vue'),
-    },
+    { name: 'audit', tab: 'operations', label: t`Audit log`, order: 71, component: () => import('./Page.vue') },
   ],
 } satisfies FeaturePages

@@ -1,19 +1,18 @@
 <script setup lang="ts">
 /** A cluster's write availability, with one bar for each day. A click on a day with an outage seeks to it. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { formatRatio, worstStateOf } from '#contract/availability'
 import type { ClusterInfo } from '#contract/clusters'
 import { describeAvailability } from '#contract/report/tables'
 import { formatDateTime } from '#contract/report/times'
 import { UNIT_MS } from '#core/base'
 import { useFormat } from '../../composables'
+import { tr } from '../../ui/i18n'
 import { useAvailability } from './useAvailability'
 import { useWording } from './useWording'
 
 const props = defineProps<{ cluster: ClusterInfo; condition: string }>()
 defineEmits<{ open: [atMs: number] }>()
-const { t } = useI18n()
 const [format, wording] = [useFormat(), useWording()]
 const availability = useAvailability(props.cluster, () => props.condition)
 const days = computed(() =>
@@ -29,7 +28,7 @@ const unobservedMs = computed(() =>
     ? availability.value.unobservedMs - Math.max(0, props.cluster.createdAtMs - availability.value.fromMs)
     : 0,
 )
-const unobserved = computed(() => t('overview.unobserved', { span: format.value.duration(unobservedMs.value) }))
+const unobserved = computed(() => tr`${format.value.duration(unobservedMs.value)} unobserved`)
 </script>
 
 <template>

@@ -1,14 +1,15 @@
 <script setup lang="ts">
 /** One figure across clusters: the highest few in colour, and the highest of the others in grey. */
 import { computed, defineAsyncComponent, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { Span } from '#contract/availability'
 import { PEAK_FIGURES, peakText, type PeakFigure, type PeakUnit } from '#contract/peaks'
 import { fullNameOf } from '#contract/sites'
-import { useClusters, useFormat, useTime, useTranslation } from '../../composables'
+import { useClusters, useFormat, useTime } from '../../composables'
 import { pointAt, readingOf, type ChartSeries } from '../../composables/charts/points'
 import { pointsOf, stepAt } from '../../composables/charts/steps'
 import { DataTable, LoadingState, Segmented, Select, type Column } from '../../ui'
+import { findLabel, labelIn, locale, tr, translate } from '../../ui/i18n'
+import { COMPARISON_UNIT_LABELS, OVERVIEW_COMPARE_LABELS, OVERVIEW_FIGURE_LABELS } from './labels'
 import { CEILING_MIN, envelopeOf, periodOfPeak, type Compared } from './peaks'
 
 const figure = defineModel<PeakFigure>('figure', { required: true })
@@ -24,10 +25,9 @@ const props = defineProps<{
 }>()
 defineEmits<{ inspect: [clusterId: string, period: Span] }>()
 const TimeChart = defineAsyncComponent(() => import('../../components/charts/TimeChart.vue'))
-const { t, locale } = useI18n()
-const [clusters, format, time, translate] = [useClusters(), useFormat(), useTime(), useTranslation()]
+const [clusters, format, time] = [useClusters(), useFormat(), useTime()]
 const view = ref<'chart' | 'table'>('chart')
-const label = computed(() => t('overview.compare.label', { figure: t(`overview.figures.${figure.value}`) }))
+const label = computed(() => tr`${labelIn(OVERVIEW_FIGURE_LABELS, figure.value)} across clusters`)
 
 const highest = computed(() =>
   props.compared.flatMap((each) => {
@@ -40,7 +40,7 @@ const grey = computed((): ChartSeries | undefined => {
   return (
     others[0] && {
       id: '',
-      label: t('overview.compare.others', others.length),
+      label: others.length === 1 ? tr`1 other` : tr`highest of ${others.length} others`,
       colour: 'plain',
       points: pointsOf(others[0], envelopeOf(others, others[0])),
       isEstimateAt: () => others.some(({ peak }) => peak.isEstimate),
@@ -68,7 +68,7 @@ const steps = computed(() => {
   return first?.points.map((_, at) => stepAt(first, at)).reverse() ?? []
 })
 const columns = computed((): Column<Span>[] => [
-  { id: 'time', text: t('overview.compare.time'), isHeader: true, value: ({ fromMs }) => format.value.when(fromMs) },
+  { id: 'time', text: tr`Time`, isHeader: true, value: ({ fromMs }) => format.value.when(fromMs) },
   ...series.value.map((line): Column<Span> => {
     const { id, label: text, points } = line
     const sortBy = ({ fromMs }: Span): number | undefined => pointAt(points, fromMs)?.y
@@ -81,26 +81,28 @@ const isSelected = ({ fromMs, toMs }: Span): boolean =>
 </script>
 
 <template>
-  <section class="comparison" :aria-label="t('overview.compare.title')" :aria-busy="isLoading">
+  <section class="comparison" :aria-label="tr`Compare`" :aria-busy="isLoading">
     <header class="q-row">
-      <h2>{{ t('overview.compare.title') }}</h2>
+      <h2>{{ tr`Compare` }}</h2>
       <Select
         v-model="figure"
-        :label="t('overview.compare.figure')"
-        :options="PEAK_FIGURES.map((value) => ({ value, text: t(`overview.figures.${value}`) }))"
+        :label="tr`Figure to compare`"
+        :options="PEAK_FIGURES.map((value) => ({ value, text: labelIn(OVERVIEW_FIGURE_LABELS, value) }))"
       />
       <Segmented
         v-if="unit && units.length > 1"
         v-model="unit"
-        :label="t('overview.compare.unit')"
-        :options="units.map((value) => ({ value, text: t(`overview.compare.units.${value}`) }))"
+        :label="tr`Unit`"
+        :options="units.map((value) => ({ value, text: findLabel(COMPARISON_UNIT_LABELS, value) ?? value }))"
       />
-      <small v-if="compared.length > 0 && leftOut > 0">{{ t('overview.compare.leftOut', leftOut) }}</small>
+      <small v-if="compared.length > 0 && leftOut > 0">{{
+        leftOut === 1 ? tr`1 cluster lacks this figure` : tr`${leftOut} clusters lack this figure`
+      }}</small>
       <ul class="legend">
         <li v-for="each of highest" :key="each.clusterId">
           <button
             type="button"
-            :title="t('overview.compare.open', { name: each.name })"
+            :title="tr`Open the peak of ${each.name} in Health`"
             @click="$emit('inspect', each.clusterId, periodOfPeak(each))"
           >
             <i :style="{ background: `var(--series-${each.colour})` }" />{{ each.name }}
@@ -111,14 +113,16 @@ const isSelected = ({ fromMs, toMs }: Span): boolean =>
       </ul>
       <Segmented
         v-model="view"
-        :label="t('overview.compare.view')"
-        :options="(['chart', 'table'] as const).map((value) => ({ value, text: t(`overview.compare.${value}`) }))"
+        :label="tr`Show the comparison as`"
+        :options="
+          (['chart', 'table'] as const).map((value) => ({ value, text: labelIn(OVERVIEW_COMPARE_LABELS, value) }))
+        "
       />
     </header>
     <div class="body" :class="view">
       <template v-if="!unit">
         <LoadingState v-if="isLoading" />
-        <p v-else class="faint">{{ t('overview.compare.none') }}</p>
+        <p v-else class="faint">{{ tr`No cluster has this figure in the time bar’s range.` }}</p>
       </template>
       <TimeChart
         v-else-if="view === 'chart'"
@@ -130,7 +134,7 @@ const isSelected = ({ fromMs, toMs }: Span): boolean =>
         :unit="unit"
         :ceiling-at-least="CEILING_MIN[unit]"
         :format-value="formatValue"
-        :no-value-text="t('page.noValue')"
+        :no-value-text="tr`not measured`"
         :moment-ms="time.viewMs"
         @seek="time.goTo"
       />

@@ -4,12 +4,12 @@
  * hundreds of cells.
  */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isUnknown, type Measured } from '#core/observation'
+import { labelIn } from '../../ui/i18n'
+import { UNKNOWN_REASONS } from '../../ui/labels'
 
 const props = defineProps<{ value: Measured<string> }>()
-const { t } = useI18n()
-const unknownReason = computed(() => (isUnknown(props.value) ? t(`ui.unknownBecause.${props.value.unknown}`) : null))
+const unknownReason = computed(() => (isUnknown(props.value) ? labelIn(UNKNOWN_REASONS, props.value.unknown) : null))
 </script>
 
 <template>

@@ -1,18 +1,19 @@
 <script setup lang="ts">
 /** One cluster in the overview. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { Span } from '#contract/availability'
 import { replicationLagText } from '#contract/lag-text'
 import { PEAK_FIGURES, type PeakFigure } from '#contract/peaks'
 import { lagOfSummary } from '#contract/summaries'
 import { isUnknown, unknown, type Measured } from '#core/observation'
-import { useFormat, useHistorySubscription, useMoments, useRanking, useTime, useTranslation } from '../../composables'
+import { useFormat, useHistorySubscription, useMoments, useRanking, useTime } from '../../composables'
 import { useStable } from '../../composables/moments/useStable'
 import type { RankedCluster } from '../../composables/ranking/model'
 import { useClusterState } from '../../composables/state/useClusterState'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
+import { findLabel, labelIn, tr, translate } from '../../ui/i18n'
 import AvailabilityCell from './AvailabilityCell.vue'
+import { OVERVIEW_FIGURE_LABELS, OVERVIEW_KIND_LABELS, overviewPresentLabels } from './labels'
 import MetricCell from './MetricCell.vue'
 import PeakCell from './PeakCell.vue'
 import type { Figures } from './peaks'
@@ -29,18 +30,17 @@ const props = defineProps<{
 }>()
 // The table's listeners are new at each key and scroll. Only those of declared events do not render the row again.
 defineEmits<{ open: [atMs?: number]; inspect: [period: Span]; focusin: [] }>()
-const { t } = useI18n()
-const [format, translate, moments, time] = [useFormat(), useTranslation(), useMoments(), useTime()]
+const [format, moments, time] = [useFormat(), useMoments(), useTime()]
 const ranking = useRanking()
 const cluster = computed(() => props.ranked.cluster)
 useHistorySubscription(() => cluster.value.id, 'row')
 const { summary, state, membersCondition, fields, terms } = useClusterState(() => cluster.value.id)
 const kind = computed(() =>
   [
-    cluster.value.isSandbox && t('sandbox.badge'),
+    cluster.value.isSandbox && tr`Sandbox`,
     terms.engine.value,
     cluster.value.group,
-    cluster.value.critical && t('state.protected'),
+    cluster.value.critical && tr`Protected`,
   ]
     .filter(Boolean)
     .join(' · '),
@@ -50,9 +50,7 @@ const details = computed(() => {
   if (line && (condition !== 'healthy' || fields.value.length === 0)) return line
   return fields.value
     .filter(({ id }) => id !== 'epoch' && id !== 'tolerates')
-    .map(({ label, value, trouble }) =>
-      t('overview.field', { label, value: [value, trouble].filter(Boolean).join(t('state.comma')) }),
-    )
+    .map(({ label, value, trouble }) => tr`${label}: ${[value, trouble].filter(Boolean).join(tr.context('state')`, `)}`)
     .join(' · ')
 })
 const loadStatus = computed(() => {
@@ -73,13 +71,21 @@ const cells = useStable((): { margin: Measured<string> } & Partial<Record<PeakFi
       margin === null || condition === 'unknown'
         ? unknown('unreachable')
         : margin.kind !== 'tolerates'
-          ? t(`overview.${margin.kind}`, { ...margin })
+          ? margin.kind === 'short'
+            ? tr`${margin.n} short`
+            : labelIn(OVERVIEW_KIND_LABELS, margin.kind)
           : condition === 'down'
             ? ''
-            : t(margin.isUpperBound ? 'state.atMost' : 'state.failures', margin.n),
+            : margin.isUpperBound
+              ? margin.n === 1
+                ? tr`at most 1 failure`
+                : tr`at most ${margin.n} failures`
+              : margin.n === 1
+                ? tr`1 failure`
+                : tr`${margin.n} failures`,
     writes: isUnknown(requests)
       ? ''
-      : `${format.value.number(requests)} ${traffic ? translate(traffic.unit) : t('overview.requests')}`,
+      : `${format.value.number(requests)} ${traffic ? translate(traffic.unit) : tr`req/s`}`,
     lag: isUnknown(lag) ? '' : translate(lag),
   }
 })
@@ -97,7 +103,7 @@ const cells = useStable((): { margin: Measured<string> } & Partial<Record<PeakFi
   >
     <td>
       <ConditionMark :condition="state.condition" /><small v-if="ranked.isSilenced" class="second">{{
-        t('state.silenced')
+        tr`Silenced`
       }}</small>
     </td>
     <th scope="row">
@@ -115,13 +121,13 @@ const cells = useStable((): { margin: Measured<string> } & Partial<Record<PeakFi
       :key="figure"
       :data-figure="figure"
       :data-leaves="figure === kept ? 'last' : 'first'"
-      :label="t(`overview.figures.${figure}`)"
+      :label="labelIn(OVERVIEW_FIGURE_LABELS, figure)"
       :figure="figures?.[figure]"
       :colour="figure === compared ? colour : undefined"
       @inspect="$emit('inspect', $event)"
     >
-      <small v-if="cells[figure]" class="second" :title="t(`overview.present.${figure}`, { value: cells[figure] })">{{
-        t(time.isLive ? 'overview.now' : 'overview.then', { value: cells[figure] })
+      <small v-if="cells[figure]" class="second" :title="findLabel(overviewPresentLabels(cells[figure]), figure)">{{
+        time.isLive ? tr`now ${cells[figure]}` : tr`then ${cells[figure]}`
       }}</small>
     </PeakCell>
     <ReadinessCell class="readiness" data-leaves="third" :cluster-id="cluster.id" />

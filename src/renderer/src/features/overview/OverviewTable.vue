@@ -1,11 +1,12 @@
 <script setup lang="ts">
 /** The overview table. Only the visible rows are rendered. */
 import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { ArrowDown } from 'lucide-vue-next'
 import type { Span } from '#contract/availability'
 import { PEAK_FIGURES, type PeakFigure } from '#contract/peaks'
 import { useHeight, useRanking } from '../../composables'
+import { labelIn, tr } from '../../ui/i18n'
+import { OVERVIEW_FIGURE_LABELS, OVERVIEW_HINTS } from './labels'
 import { figureOf, type Line, type Order } from './model'
 import OverviewRow from './OverviewRow.vue'
 import type { Figures } from './peaks'
@@ -29,7 +30,6 @@ const STEPS: Readonly<Record<string, number>> = {
   End: Infinity,
   Home: -Infinity,
 }
-const { t } = useI18n()
 const ranking = useRanking()
 const scroller = useTemplateRef<HTMLElement>('scroller')
 const heightPx = useHeight(scroller)
@@ -84,14 +84,19 @@ defineExpose({ walk })
 
 <template>
   <div ref="scroller" class="board" @scroll.passive="scrolledPx = scroller?.scrollTop ?? 0">
-    <table :aria-label="t('overview.table')" :aria-rowcount="lines.length + 1">
+    <table :aria-label="tr.context('overview')`All clusters`" :aria-rowcount="lines.length + 1">
       <thead>
         <tr aria-rowindex="1">
-          <th scope="col" class="state">{{ t('topology.columns.state') }}</th>
-          <th scope="col" class="cluster">{{ t('overview.columns.cluster') }}</th>
-          <th scope="col">{{ t('overview.columns.now') }}</th>
-          <th scope="col" class="end" data-leaves="second" :title="t('overview.hints.margin')">
-            {{ t('overview.columns.margin') }}
+          <th scope="col" class="state">{{ tr`State` }}</th>
+          <th scope="col" class="cluster">{{ tr`Cluster` }}</th>
+          <th scope="col">{{ tr`Status` }}</th>
+          <th
+            scope="col"
+            class="end"
+            data-leaves="second"
+            :title="tr`How many more members can fail before writes stop`"
+          >
+            {{ tr.context('overview')`Tolerates` }}
           </th>
           <th
             v-for="figure of PEAK_FIGURES"
@@ -103,16 +108,21 @@ defineExpose({ walk })
           >
             <button
               type="button"
-              :title="t(`overview.hints.${figure}`)"
+              :title="labelIn(OVERVIEW_HINTS, figure)"
               @click="order = order === figure ? 'need' : figure"
             >
-              {{ t(`overview.figures.${figure}`) }}
-              <span><ArrowDown v-if="order === figure" :size="12" aria-hidden="true" />{{ t('overview.peak') }}</span>
+              {{ labelIn(OVERVIEW_FIGURE_LABELS, figure) }}
+              <span><ArrowDown v-if="order === figure" :size="12" aria-hidden="true" />{{ tr`peak` }}</span>
             </button>
           </th>
-          <th scope="col" class="readiness" data-leaves="third">{{ t('shell.tabs.readiness') }}</th>
-          <th scope="col" class="days" data-leaves="second" :title="t('overview.hints.availability')">
-            {{ t('overview.columns.availability', { n: DAYS }) }}
+          <th scope="col" class="readiness" data-leaves="third">{{ tr`Readiness` }}</th>
+          <th
+            scope="col"
+            class="days"
+            data-leaves="second"
+            :title="tr`The share of the observed time in which writes were accepted`"
+          >
+            {{ tr`Availability, ${DAYS} days` }}
           </th>
         </tr>
       </thead>
@@ -141,7 +151,7 @@ defineExpose({ walk })
             :aria-rowindex="line.number"
           >
             <td colspan="3">
-              <b>{{ line.section || t(order === 'site' ? 'sites.own' : 'overview.group.none') }}</b> {{ line.count }}
+              <b>{{ line.section || (order === 'site' ? tr`This console` : tr`No group`) }}</b> {{ line.count }}
             </td>
             <td data-leaves="second" />
             <td v-for="figure of PEAK_FIGURES" :key="figure" :data-leaves="leavesOf(figure)" />

@@ -1,18 +1,19 @@
 <script setup lang="ts">
 /** All clusters, worst first, with their peaks in the time bar's range. */
 import { computed, defineAsyncComponent, ref, shallowRef, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { FileText, Plus } from 'lucide-vue-next'
 import type { Span } from '#contract/availability'
 import { CONDITION_NAMES, CONDITIONS } from '#core/observe'
-import { useAccess, useClusters, useMoments, useRanking, useSites, useTime, useTranslation } from '../../composables'
+import { useAccess, useClusters, useMoments, useRanking, useSites, useTime } from '../../composables'
 import { memberWords } from '../../composables/commands/search'
 import { useStable } from '../../composables/moments/useStable'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import { Button, EmptyState, LoadingState, Select, TextInput } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
 import AttachInvitation from './AttachInvitation.vue'
 import ComparisonPanel from './ComparisonPanel.vue'
+import { OVERVIEW_BY_LABELS } from './labels'
 import { changesBetween, FEW_MAX, figureOf, linesOf, ORDERS, type Line, type Order } from './model'
 import OverviewTable from './OverviewTable.vue'
 import SiteStates from './SiteStates.vue'
@@ -22,7 +23,6 @@ import { usePeaks } from './usePeaks'
 
 const ReportDialog = defineAsyncComponent(() => import('./ReportDialog.vue'))
 const ORDER_KEY = 'quorate.overview.order'
-const { t } = useI18n()
 const router = useRouter()
 const clusters = useClusters()
 const ranking = useRanking()
@@ -35,7 +35,7 @@ watch(order, (next) => localStorage.setItem(ORDER_KEY, next))
 const sites = useSites()
 const orders = computed(() => ORDERS.filter((each) => each !== 'site' || each === order.value || sites.list.length > 0))
 
-const [access, moments, translate] = [useAccess(), useMoments(), useTranslation()]
+const [access, moments] = [useAccess(), useMoments()]
 const counts = computed(() =>
   CONDITIONS.map((condition) => ({
     condition,
@@ -76,36 +76,34 @@ function inspect(clusterId: string, { fromMs, toMs }: Span): void {
 <template>
   <div class="overview" :class="{ few: ranking.ranked.length <= FEW_MAX }">
     <header class="top">
-      <h1>{{ t('overview.title') }}</h1>
+      <h1>{{ tr`Overview` }}</h1>
       <ul class="counts">
         <li v-for="{ condition, n } of counts" :key="condition">
-          <ConditionMark :condition="condition">{{
-            t('state.count', { n, what: translate(CONDITION_NAMES[condition]) })
-          }}</ConditionMark>
+          <ConditionMark :condition="condition">{{ tr`${n} ${translate(CONDITION_NAMES[condition])}` }}</ConditionMark>
         </li>
       </ul>
-      <span class="changed" role="status">{{ changed > 0 ? t('overview.changed', { n: changed }) : '' }}</span>
+      <span class="changed" role="status">{{ changed > 0 ? tr`${changed} changed` : '' }}</span>
       <div class="tools">
         <Select
           v-model="order"
-          :label="t('overview.order')"
-          :options="orders.map((value) => ({ value, text: t(`overview.by.${value}`) }))"
+          :label="tr`Sort by`"
+          :options="orders.map((value) => ({ value, text: labelIn(OVERVIEW_BY_LABELS, value) }))"
         />
         <TextInput
           v-model="text"
           class="filter"
           type="search"
-          :label="t('overview.filter')"
-          :placeholder="t('overview.filterHint')"
+          :label="tr`Filter clusters`"
+          :placeholder="tr`Cluster, member or host`"
           @keydown.esc="text = ''"
           @keydown.down.prevent="table?.walk(-Infinity)"
           @enter="table?.walk(-Infinity)"
         />
         <Button @press="isReporting = true"
-          ><template #icon><FileText :size="14" aria-hidden="true" /></template>{{ t('overview.report.open') }}</Button
+          ><template #icon><FileText :size="14" aria-hidden="true" /></template>{{ tr`Report…` }}</Button
         >
         <Button v-if="access.canAll('admin')" @press="router.push('/attach')"
-          ><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('overview.attach') }}</Button
+          ><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ tr`Attach cluster…` }}</Button
         >
       </div>
     </header>
@@ -113,9 +111,9 @@ function inspect(clusterId: string, { fromMs, toMs }: Span): void {
     <Unacknowledged />
     <AttachInvitation />
     <SiteStates />
-    <LoadingState v-if="clusters.list === null" :text="t('overview.loading')" />
-    <EmptyState v-else-if="lines.length === 0" :title="t('overview.nothingFits')"
-      ><Button @press="text = ''">{{ t('overview.clear') }}</Button></EmptyState
+    <LoadingState v-if="clusters.list === null" :text="tr`Waiting for the console`" />
+    <EmptyState v-else-if="lines.length === 0" :title="tr`No cluster matches this filter.`"
+      ><Button @press="text = ''">{{ tr`Clear the filter` }}</Button></EmptyState
     >
     <template v-else>
       <OverviewTable

@@ -1,23 +1,22 @@
 <script setup lang="ts">
 /** A figure's sparkline and peak, or a dash with the reason. The slot holds its present value. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { Span } from '#contract/availability'
 import { peakText } from '#contract/peaks'
-import { useFormat, useTranslation } from '../../composables'
+import { useFormat } from '../../composables'
 import { Sparkline } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
 import { CEILING_MIN, periodOfPeak, type Figure } from './peaks'
 
 /** `figure` is undefined while it is being read. */
 const props = defineProps<{ label: string; figure: Figure | undefined; colour: number | undefined }>()
 defineEmits<{ inspect: [period: Span] }>()
-const { t } = useI18n()
-const [format, translate] = [useFormat(), useTranslation()]
+const format = useFormat()
 const value = computed(() => (props.figure?.peak ? translate(peakText(props.figure.peak)) : ''))
 const description = computed(() => {
   const { figure, label } = props
   if (figure?.peak === undefined) return figure ? translate(figure.reason) : ''
-  return t('overview.peakAt', { label, value: value.value, time: format.value.when(figure.peak.fromMs) })
+  return tr`${label}: peak of ${value.value} at ${format.value.when(figure.peak.fromMs)}. Open it in Health`
 })
 </script>
 

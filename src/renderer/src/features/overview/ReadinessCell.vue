@@ -1,13 +1,12 @@
 <script setup lang="ts">
 /** A cluster's open findings, with the worst of them. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
-import { useTranslation } from '../../composables'
 import { useReadinessSummaries } from '../../composables/readiness/summaries'
+import { tr, translate } from '../../ui/i18n'
 
 const props = defineProps<{ clusterId: string }>()
-const [{ t }, translate, summaries] = [useI18n(), useTranslation(), useReadinessSummaries()]
+const summaries = useReadinessSummaries()
 const summary = computed(() => summaries.of(props.clusterId))
 const worst = computed(() => (summary.value?.worst ? translate(summary.value.worst.title) : undefined))
 </script>
@@ -24,12 +23,16 @@ const worst = computed(() => (summary.value?.worst ? translate(summary.value.wor
     >
       {{
         summary.count > 0
-          ? t('readiness.open', summary.count)
-          : t(summary.isUnread ? 'readiness.unchecked' : 'readiness.ready')
+          ? summary.count === 1
+            ? tr`1 finding`
+            : tr`${summary.count} findings`
+          : summary.isUnread
+            ? tr`Not checked`
+            : tr`Ready`
       }}
       <small v-if="worst" data-leaves="first">{{ worst }}</small>
     </RouterLink>
-    <span v-else class="faint" :title="t('readiness.unchecked')">–</span>
+    <span v-else class="faint" :title="tr`Not checked`">–</span>
   </td>
 </template>
 

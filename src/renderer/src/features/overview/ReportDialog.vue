@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Saves the report of a period as an HTML file. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { gatherReport, REPORT_CALL } from '#contract/report/gather'
 import { renderReportPage } from '#contract/report/page'
 import { UNIT_MS, type Result } from '#core/base'
@@ -10,16 +9,16 @@ import FormDialog from '../../components/editing/FormDialog.vue'
 import { useClusters, useConsole, useTime } from '../../composables'
 import { toDateTimeInput } from '../../composables/format/date-input'
 import { DateTimeInput, Field, Select } from '../../ui'
+import { tr } from '../../ui/i18n'
 import { DAYS } from './useAvailability'
 import { useWording } from './useWording'
 
 const emit = defineEmits<{ close: [] }>()
-const { t } = useI18n()
 const [client, clusters, time, wording] = [useConsole(), useClusters(), useTime(), useWording()]
 const all = computed(() => (clusters.list ?? []).map((each) => ({ ...each, name: clusters.nameOf(each.id) })))
 const clusterId = ref('')
 const options = computed(() => [
-  { value: '', text: t('access.allClusters') },
+  { value: '', text: tr`All clusters` },
   ...all.value.map(({ id, name }) => ({ value: id, text: name })),
 ])
 const [from, until] = [
@@ -47,16 +46,18 @@ async function save(signal: AbortSignal): Promise<Result<unknown> | null> {
 
 <template>
   <FormDialog
-    :title="t('overview.report.title')"
-    :description="t('overview.report.text')"
-    :action="t('fleet.report.save')"
+    :title="tr`Availability report`"
+    :description="
+      tr`The report is one HTML file that covers write availability, incidents with their causes, lost writes, operations and open findings.`
+    "
+    :action="tr`Save…`"
     :disabled="!isValid"
     :send="save"
     @close="emit('close')"
   >
-    <Field :label="t('overview.columns.cluster')"><Select v-model="clusterId" :options="options" /></Field>
-    <Field :label="t('silences.from')"><DateTimeInput v-model="from" /></Field>
-    <Field :label="t('silences.until')" :error="isValid ? null : t('fleet.report.badPeriod')"
+    <Field :label="tr`Cluster`"><Select v-model="clusterId" :options="options" /></Field>
+    <Field :label="tr`From`"><DateTimeInput v-model="from" /></Field>
+    <Field :label="tr`Until`" :error="isValid ? null : tr`Enter a complete start time, and an end time after it.`"
       ><DateTimeInput v-model="until"
     /></Field>
   </FormDialog>

@@ -1,11 +1,10 @@
 <script setup lang="ts">
 /** The sites that are not connected. A site may have no row that would show it. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useAccess, useSites } from '../../composables'
 import SiteBadge from '../../components/sites/SiteBadge.vue'
+import { tr } from '../../ui/i18n'
 
-const { t } = useI18n()
 const access = useAccess()
 const sites = useSites()
 const cutOff = computed(() =>
@@ -16,8 +15,10 @@ const cutOff = computed(() =>
 <template>
   <p v-if="cutOff.length > 0" class="sites" role="status">
     <SiteBadge v-for="site of cutOff" :key="site.name" :site="site" />
-    <span class="faint">{{ t('sites.goesOn') }}</span>
-    <RouterLink v-if="access.managesSites" to="/settings/sites">{{ t('sites.manage') }}</RouterLink>
+    <span class="faint">{{
+      tr`If the site’s server is running, it is still polling and alerting. Its incidents will appear here once it is connected.`
+    }}</span>
+    <RouterLink v-if="access.managesSites" to="/settings/sites">{{ tr`Manage sites` }}</RouterLink>
   </p>
 </template>
 

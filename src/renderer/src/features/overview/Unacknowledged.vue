@@ -1,18 +1,18 @@
 <script setup lang="ts">
 /** The incidents of unobserved time, then the others that nobody has acknowledged or silenced, worst first. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { awaitsAcknowledgement } from '#contract/health'
 import IncidentList from '../../components/incidents/IncidentList.vue'
 import { useTime } from '../../composables'
 import { isOpenAt } from '../../composables/incidents/model'
 import { useIncidentRows } from '../../composables/incidents/useIncidentRows'
 import { Button, Panel } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { OVERVIEW_MISSED_LABELS } from './labels'
 import { useMissed } from './useMissed'
 
 /** Lost writes are listed beyond this too. */
 const LISTED_MAX = 4
-const { t } = useI18n()
 const { rows } = useIncidentRows()
 const time = useTime()
 const { rows: missed, reason, dismiss } = useMissed(rows)
@@ -27,14 +27,14 @@ const waiting = computed(() =>
 </script>
 
 <template>
-  <Panel v-if="missed.length > 0" class="missed" :heading="t(`overview.missed.${reason}`)" flush>
-    <template #tools><Button size="s" @press="dismiss">{{ t('overview.missed.dismiss') }}</Button></template>
+  <Panel v-if="missed.length > 0" class="missed" :heading="labelIn(OVERVIEW_MISSED_LABELS, reason)" flush>
+    <template #tools><Button size="s" @press="dismiss">{{ tr`Dismiss` }}</Button></template>
     <IncidentList class="list" :rows="missed" />
   </Panel>
-  <Panel v-if="waiting.length > 0" class="waiting" :heading="t('overview.unacknowledged')" flush>
+  <Panel v-if="waiting.length > 0" class="waiting" :heading="tr`Unacknowledged incidents`" flush>
     <template #tools
       ><RouterLink to="/incidents">{{
-        openCount > 0 ? t('overview.open', openCount) : t('incidents.all')
+        openCount > 0 ? (openCount === 1 ? tr`1 open incident` : tr`${openCount} open incidents`) : tr`All incidents`
       }}</RouterLink></template
     >
     <IncidentList class="list" :rows="waiting" />

@@ -1,9 +1,11 @@
 <script setup lang="ts">
 /** One finding, which opens to its values, fix and source. */
 import { ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { ChevronDown, ChevronRight } from 'lucide-vue-next'
+import { READINESS_SEVERITY_LABELS } from '../../composables/labels/incidents'
 import { Badge } from '../../ui'
+import { findLabel, labelIn } from '../../ui/i18n'
+import { READINESS_AREA_LABELS } from './labels'
 
 const props = defineProps<{
   status: 'critical' | 'warning' | 'info' | 'accepted' | 'unchecked'
@@ -14,20 +16,19 @@ const props = defineProps<{
   startsOpen?: boolean
 }>()
 const TONES = { critical: 'lost', warning: 'risk', info: 'neutral', accepted: 'neutral', unchecked: 'unknown' } as const
-const { t } = useI18n()
 const isOpen = ref(props.startsOpen)
 </script>
 
 <template>
   <li>
     <button type="button" :aria-expanded="isOpen" @click="isOpen = !isOpen">
-      <span><Badge :tone="TONES[status]">{{ t(`readiness.severities.${status}`) }}</Badge></span>
+      <span><Badge :tone="TONES[status]">{{ labelIn(READINESS_SEVERITY_LABELS, status) }}</Badge></span>
       <span class="texts" :title="hint"
         ><span :class="status">{{ text }}</span> <span v-if="consequence" class="consequence">{{
           consequence
         }}</span></span
       >
-      <small>{{ area && t(`readiness.areas.${area}`) }}</small>
+      <small>{{ area && (findLabel(READINESS_AREA_LABELS, area) ?? area) }}</small>
       <component :is="isOpen ? ChevronDown : ChevronRight" :size="14" aria-hidden="true" />
     </button>
     <div v-if="isOpen" class="details"><slot /></div>

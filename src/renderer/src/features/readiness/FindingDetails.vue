@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The values, fix and source of a finding, and its acceptance. */
 import { computed, nextTick, ref, useTemplateRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { remedyOf, type ReviewedFinding } from '#contract/readiness'
 import ApplySettingsButton from '../../components/operations/ApplySettingsButton.vue'
@@ -15,13 +14,12 @@ import {
   useFormat,
   useOperations,
   useRequest,
-  useTranslation,
 } from '../../composables'
 import { Button, CopyButton, FailureNotice, TextInput } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
 
 const props = defineProps<{ clusterId: string; finding: ReviewedFinding }>()
 const emit = defineEmits<{ changed: [] }>()
-const { t } = useI18n()
 const client = useConsole()
 const router = useRouter()
 const access = useAccess()
@@ -29,7 +27,6 @@ const clusters = useClusters()
 const describeFailure = useFailureFormatter()
 const derivation = useDerivation(() => props.clusterId)
 const cluster = computed(() => clusters.byId(props.clusterId))
-const translate = useTranslation()
 const remedy = computed(() => remedyOf(props.finding))
 const operations = useOperations()
 const names = computed(() => [...new Set(props.finding.values.map(({ name }) => name))])
@@ -73,9 +70,9 @@ async function toggle(): Promise<void> {
     <table v-if="names.length > 0" class="q-grid">
       <thead>
         <tr>
-          <th scope="col">{{ t('readiness.member') }}</th>
+          <th scope="col">{{ tr.context('readiness')`Member` }}</th>
           <th v-for="name of names" :key="name" scope="col" translate="no">{{ name }}</th>
-          <th v-if="hasOrigins" scope="col">{{ t('readiness.origin') }}</th>
+          <th v-if="hasOrigins" scope="col">{{ tr`Set in` }}</th>
         </tr>
       </thead>
       <tbody>
@@ -90,13 +87,13 @@ async function toggle(): Promise<void> {
     </table>
     <div class="fix">
       <p class="q-toolbar">
-        <b>{{ t(remedy.hasCommand ? 'readiness.fix' : 'readiness.advice') }}</b> <small>{{ finding.code }}</small>
+        <b>{{ remedy.hasCommand ? tr`Fix` : tr`Advice` }}</b> <small>{{ finding.code }}</small>
         <a v-if="finding.source?.startsWith('https://')" :href="finding.source" target="_blank" rel="noreferrer">{{
-          t('readiness.source')
+          tr`Documentation`
         }}</a>
       </p>
       <CommandText v-if="remedy.hasCommand" :command="translate(remedy.text)" />
-      <p v-else class="advice">{{ translate(remedy.text) || t('readiness.noCommand') }}</p>
+      <p v-else class="advice">{{ translate(remedy.text) || tr`No command is available for this finding.` }}</p>
       <div v-if="reason === null" class="q-toolbar">
         <ApplySettingsButton
           v-if="finding.plan?.verb === 'set'"
@@ -109,31 +106,31 @@ async function toggle(): Promise<void> {
           size="s"
           variant="primary"
           @press="operations.plan(clusterId, finding.plan.verb, finding.plan.input)"
-          >{{ t('readiness.restartAll') }}</Button
+          >{{ tr`Restart all members…` }}</Button
         >
-        <CopyButton v-if="remedy.hasCommand" :text="translate(remedy.text)" :label="t('readiness.copy')" />
-        <Button size="s" v-if="member && finding.source" @press="compare">{{ t('readiness.compare') }}</Button>
+        <CopyButton v-if="remedy.hasCommand" :text="translate(remedy.text)" :label="tr`Copy fix`" />
+        <Button size="s" v-if="member && finding.source" @press="compare">{{ tr`Compare parameters` }}</Button>
         <Button
           size="s"
           v-if="access.can('operate', clusterId) && !cluster?.site"
           :busy="busy"
           @press="finding.accepted ? toggle() : ask()"
-          >{{ t(finding.accepted ? 'readiness.reopen' : 'readiness.ask') }}</Button
+          >{{ finding.accepted ? tr`Reopen` : tr`Accept with a reason…` }}</Button
         >
       </div>
       <div v-else class="q-toolbar" @keydown.esc.stop="reason = null">
         <TextInput
           ref="input"
           v-model="reason"
-          :label="t('readiness.reason')"
-          :placeholder="t('readiness.reason')"
+          :label="tr`Why is this intentional?`"
+          :placeholder="tr`Why is this intentional?`"
           :maxlength="500"
           @enter="toggle"
         />
         <Button variant="primary" :busy="busy" :disabled="reason.trim() === ''" @press="toggle">{{
-          t('readiness.accept')
+          tr`Accept`
         }}</Button>
-        <Button @press="reason = null">{{ t('readiness.cancel') }}</Button>
+        <Button @press="reason = null">{{ tr`Cancel` }}</Button>
       </div>
       <FailureNotice v-if="failure" :words="describeFailure(failure)" />
     </div>

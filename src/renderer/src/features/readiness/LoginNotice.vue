@@ -1,15 +1,14 @@
 <script setup lang="ts">
 /** Warns before an outage that a blocking session may be impossible to end. It is no finding, and raises no alert. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { remedy } from '#core/base'
 import SetupButtons from '../../components/operations/SetupButtons.vue'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import { useVerbs } from '../../composables/operations/useVerbs'
 import { Notice } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ clusterId: string }>()
-const { t } = useI18n()
 const verbs = useVerbs(props.clusterId)
 const { settings, reload } = useOperationSettings(props.clusterId)
 void reload()
@@ -19,8 +18,8 @@ const lacksLogin = computed(
 </script>
 
 <template>
-  <Notice v-if="lacksLogin" :title="t('readiness.noLogin.title')">
-    {{ t('readiness.noLogin.text') }}
+  <Notice v-if="lacksLogin" :title="tr`No operator login is set.`">
+    {{ tr`A monitoring-only login cannot terminate a session that blocks writes.` }}
     <template #actions><SetupButtons :cluster-id="clusterId" :advice="remedy.with('cluster operator')" /></template>
   </Notice>
 </template>

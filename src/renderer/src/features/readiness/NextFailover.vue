@@ -1,46 +1,40 @@
 <script setup lang="ts">
 /** What would happen if one leader failed now, by candidate. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { ShieldCheck, ShieldOff, ShieldQuestion, ShieldX } from 'lucide-vue-next'
 import type { Failover, ReadinessFinding } from '#contract/readiness'
-import { useTranslation } from '../../composables'
 import { DataTable, Panel, type Column } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
+import { READINESS_VERDICT_LABELS } from './labels'
 
 const props = defineProps<{ failover: Failover; findings: readonly ReadinessFinding[] }>()
 const ICONS = { works: ShieldCheck, unsafe: ShieldX, excluded: ShieldOff, blocked: ShieldOff, unknown: ShieldQuestion }
 const DIFFERENCES_MAX = 3
-const { t } = useI18n()
-const translate = useTranslation()
 const pause = computed(() => {
   const { duration, outcome } = props.failover
-  if (duration) return t('readiness.next.range', { from: duration.minMs / 1_000, to: duration.maxMs / 1_000 })
-  return t(outcome === 'manual' || outcome === 'fails' ? 'readiness.next.byHand' : 'readiness.next.unpredicted')
+  if (duration) return tr`${duration.minMs / 1_000} to ${duration.maxMs / 1_000} s`
+  return outcome === 'manual' || outcome === 'fails' ? tr`Until you act` : tr`Not predicted`
 })
 const worstOf = (codes: readonly string[]): ReadinessFinding[] =>
   props.findings.filter(({ code }) => codes.includes(code)).slice(0, DIFFERENCES_MAX)
 const columns = computed((): Column<Failover['candidates'][number]>[] => [
-  { id: 'candidate', text: t('readiness.next.candidate'), isHeader: true },
-  { id: 'verdict', text: t('readiness.next.verdict') },
-  { id: 'pause', text: t('readiness.next.pause') },
-  {
-    id: 'loss',
-    text: t('readiness.next.loss'),
-    value: (row) => (row.verdict === 'excluded' ? null : translate(row.loss)),
-  },
-  { id: 'different', text: t('readiness.next.different') },
+  { id: 'candidate', text: tr`Candidate`, isHeader: true },
+  { id: 'verdict', text: tr`Verdict` },
+  { id: 'pause', text: tr`Writes stop for` },
+  { id: 'loss', text: tr`Would lose`, value: (row) => (row.verdict === 'excluded' ? null : translate(row.loss)) },
+  { id: 'different', text: tr`Changes afterwards` },
 ])
 </script>
 
 <template>
-  <Panel flush :aria-label="t('readiness.next.if', { name: failover.leader })">
+  <Panel flush :aria-label="tr`If ${failover.leader} failed now`">
     <header>
-      <small>{{ t('readiness.next.if', { name: failover.leader }) }}</small>
+      <small>{{ tr`If ${failover.leader} failed now` }}</small>
       <h2>{{ translate(failover.headline) }}</h2>
     </header>
     <DataTable
       v-if="failover.candidates.length > 0"
-      :label="t('readiness.next.candidate')"
+      :label="tr`Candidate`"
       :rows="failover.candidates"
       :columns="columns"
       :row-key="(row) => row.nodeId"
@@ -51,11 +45,11 @@ const columns = computed((): Column<Failover['candidates'][number]>[] => [
       <template #cell-verdict="{ row: each }">
         <span class="verdict whole" :class="each.verdict">
           <component :is="ICONS[each.verdict]" :size="14" aria-hidden="true" />{{
-            t(`readiness.verdicts.${each.verdict}`)
+            labelIn(READINESS_VERDICT_LABELS, each.verdict)
           }}
         </span>
-        <small v-if="each.verdict === 'excluded'">{{ each.excludedBy ?? t('readiness.next.absent') }}</small>
-        <small v-else-if="!each.mayBeChosen">{{ t('readiness.next.notPreferred') }}</small>
+        <small v-if="each.verdict === 'excluded'">{{ each.excludedBy ?? tr`Not replicating, or not a voter` }}</small>
+        <small v-else-if="!each.mayBeChosen">{{ tr`not preferred` }}</small>
       </template>
       <template #cell-pause="{ row }">
         <span v-if="row.verdict !== 'excluded'" class="whole" :title="failover.duration?.basis">{{ pause }}</span>
@@ -66,9 +60,9 @@ const columns = computed((): Column<Failover['candidates'][number]>[] => [
             {{ translate(title) }}
           </p>
           <small v-if="each.differences.length > DIFFERENCES_MAX">{{
-            t('readiness.next.more', { n: each.differences.length - DIFFERENCES_MAX })
+            tr.context('readiness')`and ${each.differences.length - DIFFERENCES_MAX} more`
           }}</small>
-          <span v-else-if="each.differences.length === 0" class="faint">{{ t('readiness.next.nothing') }}</span>
+          <span v-else-if="each.differences.length === 0" class="faint">{{ tr.context('readiness')`None` }}</span>
         </template>
       </template>
     </DataTable>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** What the next failover would do, and what can be done before something fails. */
 import { computed, defineAsyncComponent, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { personOf } from '#contract/approvals'
 import { useRouter } from 'vue-router'
 import { ShieldCheck } from 'lucide-vue-next'
@@ -20,21 +19,21 @@ import {
   useOperations,
   useRequest,
   useTime,
-  useTranslation,
 } from '../../composables'
 import { useReadinessSummaries } from '../../composables/readiness/summaries'
 import { AgeText, Button, EmptyState, FailureNotice, Field, LoadingState, Panel, Switch } from '../../ui'
+import { findLabel, labelIn, tr, translate } from '../../ui/i18n'
 import Finding from './Finding.vue'
 import FindingDetails from './FindingDetails.vue'
+import { READINESS_AREA_LABELS, READINESS_FIX_LABELS } from './labels'
 import LoginNotice from './LoginNotice.vue'
 import NextFailover from './NextFailover.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const OutlookChart = defineAsyncComponent(() => import('../../components/outlook/OutlookChart.vue'))
 const READ_EVERY_MS = 10_000
-const { t } = useI18n()
 const [client, router, operations, access, time] = [useConsole(), useRouter(), useOperations(), useAccess(), useTime()]
-const [translate, formatMessage, describeFailure] = [useTranslation(), useMessageFormatter(), useFailureFormatter()]
+const [formatMessage, describeFailure] = [useMessageFormatter(), useFailureFormatter()]
 const params = { clusterId: props.clusterId }
 
 const summaries = useReadinessSummaries()
@@ -136,7 +135,13 @@ function openPlan(action: TuningAction): void {
       <div v-if="readiness?.failovers[0]" class="failovers">
         <NextFailover :failover="readiness.failovers[0]" :findings="findings" />
         <details v-if="readiness.failovers.length > 1">
-          <summary>{{ t('readiness.next.others', readiness.failovers.length - 1) }}</summary>
+          <summary>
+            {{
+              readiness.failovers.length - 1 === 1
+                ? tr`1 more leader`
+                : tr`${readiness.failovers.length - 1} more leaders`
+            }}
+          </summary>
           <NextFailover
             v-for="each of readiness.failovers.slice(1)"
             :key="each.leader"
@@ -148,15 +153,23 @@ function openPlan(action: TuningAction): void {
       <BackupsCard :cluster-id="clusterId" :shown-with="readiness" @changed="read()" />
     </div>
     <LoginNotice v-if="time.isLive" :cluster-id="clusterId" />
-    <Panel flush :heading="t('readiness.findings')" :note="isLoaded ? t('readiness.counts', counts) : undefined">
+    <Panel
+      flush
+      :heading="tr`Findings`"
+      :note="
+        isLoaded
+          ? tr`${counts.open} open · ${counts.accepted} accepted · ${counts.passed} passed · ${counts.unchecked} not checked`
+          : undefined
+      "
+    >
       <template #tools>
-        <small v-if="readiness?.checkedAtMs"
-          >{{ t('readiness.checked') }} <AgeText :at-ms="readiness.checkedAtMs"
-        /></small>
+        <small v-if="readiness?.checkedAtMs">{{ tr`Checked` }} <AgeText :at-ms="readiness.checkedAtMs" /></small>
         <Button v-if="time.isLive" size="s" :busy="isChecking || advising.busy.value" @press="check">{{
-          t('readiness.check')
+          tr`Check now`
         }}</Button>
-        <small v-else>{{ t('outlook.pastNote') }}</small>
+        <small v-else>{{
+          tr`This is the forecast as of the selected time. Charts also show what actually happened.`
+        }}</small>
       </template>
       <ul v-if="counts.open + counts.accepted > 0">
         <Finding
@@ -164,14 +177,14 @@ function openPlan(action: TuningAction): void {
           :key="item.key"
           :status="item.forecast.kind === 'reached' ? 'critical' : 'warning'"
           :text="formatMessage(item.sentence)"
-          :hint="item.trend ? t('outlook.interval') : undefined"
+          :hint="item.trend ? tr`80 % interval` : undefined"
           :area="isCapacity(item) ? 'capacity' : item.kind"
         >
           <p>
             {{
               isCapacity(item)
                 ? formatMessage({ key: `advice.runs-out.${item.kind}`, parameters: {} })
-                : t(`readiness.fixes.${item.kind}`)
+                : findLabel(READINESS_FIX_LABELS, item.kind)
             }}
           </p>
           <OutlookChart v-if="item.trend" :item="item" :trend="item.trend" :label="formatMessage(item.sentence)" />
@@ -198,15 +211,15 @@ function openPlan(action: TuningAction): void {
           <CommandText v-if="settings" :command="settings.join('\n')" can-copy />
           <p v-if="guidance" class="faint">{{ translate(guidance.text) }} {{ guidance.source }}</p>
           <p v-if="action && access.can('operate', clusterId)">
-            <Button size="s" variant="primary" @press="openPlan(action)">{{ t('readiness.plan') }}</Button>
+            <Button size="s" variant="primary" @press="openPlan(action)">{{ tr`Plan change…` }}</Button>
           </p>
         </Finding>
       </ul>
       <EmptyState
         v-else-if="isLoaded && !failure"
         :icon="ShieldCheck"
-        :title="t('readiness.none')"
-        :text="forecasts.get('passed') && t('readiness.noLimit')"
+        :title="tr`No findings`"
+        :text="forecasts.get('passed') && tr`Nothing is close to its limit.`"
       />
       <LoadingState v-else-if="!failure" />
       <ul v-if="readiness?.unchecked.length" class="gaps">
@@ -225,19 +238,23 @@ function openPlan(action: TuningAction): void {
         </Finding>
       </ul>
       <details v-if="countOf('unchecked') > 0">
-        <summary>{{ t('readiness.tooEarly') }}</summary>
+        <summary>{{ tr`Forecasts and tuning that need more data` }}</summary>
         <p v-if="forecasts.get('unchecked')">
-          {{ t('readiness.needsHistory', forecasts.get('unchecked')?.length ?? 0) }}
+          {{
+            (forecasts.get('unchecked')?.length ?? 0) === 1
+              ? tr`1 forecast needs more history.`
+              : tr`${forecasts.get('unchecked')?.length ?? 0} forecasts need more history.`
+          }}
         </p>
         <template v-for="{ topic, text, settings, guidance } of advice.get('unchecked')" :key="topic"
-          ><p><b>{{ t(`readiness.areas.${topic}`) }}</b> · {{ translate(text) }}</p>
+          ><p><b>{{ labelIn(READINESS_AREA_LABELS, topic) }}</b> · {{ translate(text) }}</p>
           <p v-if="guidance" class="faint">{{ translate(guidance.text) }} {{ guidance.source }}</p>
           <CommandText v-if="settings" :command="settings.join('\n')" can-copy
         /></template>
       </details>
     </Panel>
     <Panel v-if="tuning?.rebalancing">
-      <Field :label="t('readiness.rebalance')" :hint="translate(tuning.rebalancing.text)" inline>
+      <Field :label="tr`Rebalance automatically`" :hint="translate(tuning.rebalancing.text)" inline>
         <Switch
           :model-value="tuning.rebalancing.everyMs !== null"
           :disabled="!access.can('admin', clusterId)"

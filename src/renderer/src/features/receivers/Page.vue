@@ -1,21 +1,19 @@
 <script setup lang="ts">
 /** Lists the receivers, with the result of the last delivery to each. */
 import { reactive, shallowRef, type Component } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { BellRing, HeartPulse, Mail, MessageSquare, SquareTerminal, Webhook } from 'lucide-vue-next'
 import type { Receiver, ReceiverKind } from '#contract/receivers'
 import { textOf } from '#core/base'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
-import { useTranslation, useClusters, useConsole, useFormat, useStream, useToasts } from '../../composables'
+import { useClusters, useConsole, useFormat, useStream, useToasts } from '../../composables'
 import { Badge, Button, LoadingState, Panel } from '../../ui'
 import AddButton from '../../components/editing/AddButton.vue'
 import DisabledBadge from '../../components/editing/DisabledBadge.vue'
 import ResourceActions from '../../components/editing/ResourceActions.vue'
-import { kindKey } from './receiver-draft'
+import { RECEIVER_KIND_LABELS, RECEIVER_SEVERITY_LABELS } from '../../composables/labels/incidents'
+import { labelIn, tr, translate } from '../../ui/i18n'
 import ReceiverForm from './ReceiverForm.vue'
 
-const { t } = useI18n()
-const translate = useTranslation()
 const [client, clusters, format, toasts] = [useConsole(), useClusters(), useFormat(), useToasts()]
 const all = shallowRef<readonly Receiver[] | null>(null)
 useStream('receivers.watch', {}, (receivers) => (all.value = receivers))
@@ -35,9 +33,9 @@ const ICONS: Readonly<Record<ReceiverKind, Component>> = {
 }
 
 function routeOf({ clusterId, clusters: names, skipSandbox, target: { everyMs } }: Receiver): string {
-  if (everyMs !== undefined) return t('receivers.beatsEvery', { n: everyMs / 1000 })
+  if (everyMs !== undefined) return tr`every ${everyMs / 1000} s`
   return clusterId === null
-    ? (names?.join(', ') ?? t(skipSandbox ? 'resources.exceptSandbox' : 'rules.scopes.all'))
+    ? (names?.join(', ') ?? (skipSandbox ? tr`All clusters except the sandbox` : tr`All clusters`))
     : (clusters.byId(clusterId)?.name ?? clusterId)
 }
 
@@ -46,14 +44,14 @@ const detailsOf = (
   { kind, name, destination, target, severity, waiting, givenUp, failure } = receiver,
 ): string =>
   [
-    t(kindKey(kind)),
+    labelIn(RECEIVER_KIND_LABELS, kind),
     name !== destination && destination,
     target.to?.join(', '),
     routeOf(receiver),
-    severity !== 'info' && t(`receivers.severities.${severity}`),
-    waiting > 0 && t('receivers.waiting', { n: waiting }),
-    failure?.retryAtMs && t('receivers.retry', { when: format.value.when(failure.retryAtMs) }),
-    givenUp > 0 && t('receivers.givenUp', { n: givenUp }),
+    severity !== 'info' && labelIn(RECEIVER_SEVERITY_LABELS, severity),
+    waiting > 0 && tr`${waiting} queued`,
+    failure?.retryAtMs && tr`next retry ${format.value.when(failure.retryAtMs)}`,
+    givenUp > 0 && tr`${givenUp} dropped`,
   ]
     .filter(Boolean)
     .join(' · ')
@@ -64,18 +62,18 @@ async function test(receiverId: string): Promise<void> {
   const result = await client.call('receivers.test', { receiverId })
   busy.delete(receiverId)
   // A failed delivery is already shown in its row.
-  if (!result.ok && result.error.code !== 'not-delivered') toasts.fail(t('receivers.failed.test'), result.error)
+  if (!result.ok && result.error.code !== 'not-delivered') toasts.fail(tr`Could not send the test`, result.error)
 }
 </script>
 
 <template>
   <div class="q-page narrow">
-    <Panel :heading="t('receivers.title')">
+    <Panel :heading="tr`Alert receivers`">
       <template #tools
-        ><AddButton v-slot="{ close }" :text="t('receivers.new')"><ReceiverForm @close="close" /></AddButton
+        ><AddButton v-slot="{ close }" :text="tr`Add receiver`"><ReceiverForm @close="close" /></AddButton
       ></template>
       <LoadingState v-if="all === null" />
-      <p v-else-if="all.length === 0" class="faint">{{ t('receivers.none') }}</p>
+      <p v-else-if="all.length === 0" class="faint">{{ tr`No receiver is configured.` }}</p>
       <ul v-else>
         <li v-for="receiver of all" :key="receiver.id">
           <component :is="ICONS[receiver.kind]" :size="15" aria-hidden="true" />
@@ -84,30 +82,30 @@ async function test(receiverId: string): Promise<void> {
             <Button
               size="s"
               :busy="busy.has(receiver.id)"
-              :aria-label="`${t('receivers.test')}: ${receiver.name}`"
+              :aria-label="`${tr`Test`}: ${receiver.name}`"
               @press="test(receiver.id)"
-              >{{ t('receivers.test') }}</Button
+              >{{ tr`Test` }}</Button
             >
             <ResourceActions
               v-if="!receiver.isDeclared"
               kind="receiver"
               :entry="receiver"
-              :removal="t('receivers.removal')"
+              :removal="
+                tr`The receiver will get no more alerts, and its stored address and secrets will be deleted. To pause it, disable it instead.`
+              "
             />
             <DeclaredBadge v-if="receiver.isDeclared" />
           </div>
           <div class="state">
             <p role="status">
               <template v-if="receiver.failure"
-                ><Badge tone="lost">{{
-                  t('receivers.failedAt', { when: format.when(receiver.failure.atMs) })
-                }}</Badge> <span
+                ><Badge tone="lost">{{ tr`failed ${format.when(receiver.failure.atMs)}` }}</Badge> <span
                   >{{ translate(textOf(receiver.failure, 'reason')) }}
                   {{ translate(textOf(receiver.failure, 'hint')) }}</span
                 ></template
               >
               <Badge v-else-if="receiver.deliveredAtMs !== null" tone="ok">{{
-                t('receivers.deliveredAt', { when: format.when(receiver.deliveredAtMs) })
+                tr`delivered ${format.when(receiver.deliveredAtMs)}`
               }}</Badge>
             </p>
             <small>{{ detailsOf(receiver) }}</small>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Adds a receiver. If this client may not add a command, shows the equivalent command line for a terminal. */
 import { computed, reactive, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { REPORT_LANGUAGES, type ReportLanguage } from '#contract/incidents'
 import {
   commandLine,
@@ -17,20 +16,14 @@ import FormDialog from '../../components/editing/FormDialog.vue'
 import TerminalAdvice from '../../components/editing/TerminalAdvice.vue'
 import { useClusters, useConsole, useSystem } from '../../composables'
 import PathInput from '../../components/editing/PathInput.vue'
+import { RECEIVER_KIND_LABELS, RECEIVER_SEVERITY_LABELS } from '../../composables/labels/incidents'
+import { LANGUAGE_LABELS } from '../../composables/labels/languages'
 import { Checkbox, Field, NumberInput, Segmented, Select, TextInput } from '../../ui'
-import {
-  badMailFields,
-  commandOf,
-  emptyDraft,
-  hasLanguage,
-  hasUser,
-  headersOf,
-  kindKey,
-  toNewReceiver,
-} from './receiver-draft'
+import { findLabel, labelIn, locale, tr } from '../../ui/i18n'
+import { RECEIVER_HINTS, RECEIVER_SECRET_LABELS, receiverBadMailLabels } from './labels'
+import { badMailFields, commandOf, emptyDraft, hasLanguage, hasUser, headersOf, toNewReceiver } from './receiver-draft'
 
 const emit = defineEmits<{ close: [] }>()
-const { t, locale } = useI18n()
 const client = useConsole()
 const system = useSystem()
 const clusters = useClusters()
@@ -41,37 +34,41 @@ const service = ref<ServiceKind>('alertmanager')
 const kind = computed<ReceiverKind>(() => (group.value === 'service' ? service.value : group.value))
 const traits = computed(() => KIND_TRAITS[kind.value])
 const draft = reactive(emptyDraft())
-const language = ref<ReportLanguage>(locale.value === 'zh-CN' ? 'zh-CN' : 'en')
+const language = ref<ReportLanguage>(locale.value)
 // One service's credentials must not go to another.
 watch(kind, () => Object.assign(draft, { user: '', secret: '', headers: '' }))
 
-const optionsOf = <Value extends string>(values: readonly Value[], key: string) =>
-  computed(() => values.map((value) => ({ value, text: t(`${key}.${value}`) })))
-const groups = optionsOf(GROUPS, 'receivers.kinds')
+const groups = computed(() => GROUPS.map((value) => ({ value, text: labelIn(RECEIVER_KIND_LABELS, value) })))
 const services = computed(() =>
-  SERVICE_KINDS.flatMap((value) => (value === 'webhook' ? [] : [{ value, text: t(kindKey(value)) }])),
+  SERVICE_KINDS.flatMap((value) =>
+    value === 'webhook' ? [] : [{ value, text: labelIn(RECEIVER_KIND_LABELS, value) }],
+  ),
 )
-const severities = optionsOf(SEVERITIES, 'receivers.severities')
-const languages = optionsOf(REPORT_LANGUAGES, 'settings.languages')
+const severities = computed(() =>
+  SEVERITIES.map((value) => ({ value, text: labelIn(RECEIVER_SEVERITY_LABELS, value) })),
+)
+const languages = computed(() => REPORT_LANGUAGES.map((value) => ({ value, text: labelIn(LANGUAGE_LABELS, value) })))
 const scopes = computed(() => [
-  { value: '', text: t('rules.scopes.all') },
+  { value: '', text: tr`All clusters` },
   ...clusters.own.map(({ id, name }) => ({ value: id, text: name })),
 ])
 const urlHint = computed(() =>
   [
-    t(`receivers.hints.${kind.value}`),
-    t(system.status?.secretStore === 'system' ? 'receivers.sealed' : 'receivers.unsealed'),
+    findLabel(RECEIVER_HINTS, kind.value),
+    system.status?.secretStore === 'system'
+      ? tr`The URL is saved in the secret store.`
+      : tr`No secret store is available: the URL is saved in a file that only you can read.`,
   ].join(' '),
 )
 const urlPlaceholder = computed(() =>
   kind.value === 'pagerduty' ? PAGERDUTY_URL : kind.value === 'email' ? 'smtp://' : 'https://',
 )
-const headersError = computed(() => (headersOf(draft) === null ? t('receivers.badHeader') : null))
+const headersError = computed(() => (headersOf(draft) === null ? tr`Write each header as Name: value.` : null))
 const wasSubmitted = ref(false)
 const badFields = computed(() => (kind.value === 'email' ? badMailFields(draft) : []))
 const mailError = (field: 'from' | 'to'): string | null =>
   wasSubmitted.value && badFields.value.includes(field)
-    ? t(`receivers.badMail.${field}`, { example: 'ops@example.com', max: RECEIVER_LIMITS.recipientsMax })
+    ? labelIn(receiverBadMailLabels({ example: 'ops@example.com', max: RECEIVER_LIMITS.recipientsMax }), field)
     : null
 const terminalLine = computed(() =>
   commandLine([
@@ -100,35 +97,31 @@ function send(signal: AbortSignal) {
 </script>
 
 <template>
-  <FormDialog
-    :width-px="600"
-    :title="t('receivers.new')"
-    :action="t('receivers.add')"
-    :send="send"
-    @close="emit('close')"
-  >
+  <FormDialog :width-px="600" :title="tr`Add receiver`" :action="tr`Add`" :send="send" @close="emit('close')">
     <div class="q-row">
-      <Segmented v-model="group" :label="t('receivers.kind')" :options="groups" />
-      <Select v-if="group === 'service'" v-model="service" :label="t('receivers.kinds.service')" :options="services" />
+      <Segmented v-model="group" :label="tr`Receiver type`" :options="groups" />
+      <Select v-if="group === 'service'" v-model="service" :label="tr`Service`" :options="services" />
     </div>
     <template v-if="kind === 'command'">
-      <Field :label="t('receivers.program')" :hint="t('receivers.programHint')"
+      <Field :label="tr`Program`" :hint="tr`Runs without a shell, and reads each alert as JSON on standard input.`"
         ><PathInput v-model="draft.program" placeholder="/usr/local/bin/page"
       /></Field>
-      <Field :label="t('receivers.words')"><TextInput v-model="draft.argumentLines" mono :rows="2" /></Field>
+      <Field :label="tr`Arguments, one per line`"><TextInput v-model="draft.argumentLines" mono :rows="2" /></Field>
     </template>
-    <Field v-else :label="t('receivers.url')" :hint="urlHint">
+    <Field v-else :label="tr`URL`" :hint="urlHint">
       <TextInput v-model="draft.url" mono :placeholder="urlPlaceholder" :maxlength="RECEIVER_LIMITS.urlCharactersMax" />
     </Field>
-    <Field v-if="traits.secret && !hasUser(kind)" :label="t(`receivers.secrets.${traits.secret}`)">
+    <Field v-if="traits.secret && !hasUser(kind)" :label="labelIn(RECEIVER_SECRET_LABELS, traits.secret)">
       <TextInput v-model="draft.secret" type="password" />
     </Field>
     <div v-if="kind === 'email'" class="q-columns">
-      <Field :label="t('receivers.from')" :error="mailError('from')"><TextInput v-model="draft.from" mono /></Field>
-      <Field :label="t('receivers.to')" :error="mailError('to')"><TextInput v-model="draft.to" mono /></Field>
+      <Field :label="tr`Sender`" :error="mailError('from')"><TextInput v-model="draft.from" mono /></Field>
+      <Field :label="tr`Recipients, separated by commas`" :error="mailError('to')"
+        ><TextInput v-model="draft.to" mono
+      /></Field>
     </div>
     <div v-if="traits.gets === 'beats'" class="q-columns">
-      <Field :label="t('receivers.every')">
+      <Field :label="tr`Interval`">
         <NumberInput
           v-model="draft.everySeconds"
           time-unit="s"
@@ -139,31 +132,35 @@ function send(signal: AbortSignal) {
       </Field>
     </div>
     <div v-else class="q-columns">
-      <Field :label="t('receivers.scope')"><Select v-model="draft.clusterId" :options="scopes" /></Field>
-      <Field :label="t('receivers.severity')"><Select v-model="draft.severity" :options="severities" /></Field>
-      <Checkbox v-if="draft.clusterId === ''" v-model="draft.withSandbox" :label="t('resources.withSandbox')" />
+      <Field :label="tr`Alerts from`"><Select v-model="draft.clusterId" :options="scopes" /></Field>
+      <Field :label="tr`Severity`"><Select v-model="draft.severity" :options="severities" /></Field>
+      <Checkbox v-if="draft.clusterId === ''" v-model="draft.withSandbox" :label="tr`Include the sandbox`" />
     </div>
     <details class="q-fold" :open="isExpanded" @toggle="isExpanded = ($event.target as HTMLDetailsElement).open">
-      <summary>{{ t(kind === 'command' || !hasUser(kind) ? 'receivers.more' : 'receivers.moreWithLogin') }}</summary>
+      <summary>{{ kind === 'command' || !hasUser(kind) ? tr`More options` : tr`Login and more options` }}</summary>
       <div class="q-stack">
-        <div v-if="hasUser(kind)" class="q-columns">
-          <Field :label="t('receivers.user')"><TextInput v-model="draft.user" /></Field>
-          <Field :label="t(`receivers.secrets.${traits.secret}`)"
+        <div v-if="traits.secret && hasUser(kind)" class="q-columns">
+          <Field :label="tr`User`"><TextInput v-model="draft.user" /></Field>
+          <Field :label="labelIn(RECEIVER_SECRET_LABELS, traits.secret)"
             ><TextInput v-model="draft.secret" type="password"
           /></Field>
         </div>
         <div class="q-columns">
-          <Field :label="t('receivers.name')">
+          <Field :label="tr`Name`">
             <TextInput v-model="draft.name" :maxlength="RECEIVER_LIMITS.nameCharactersMax" />
           </Field>
-          <Field v-if="hasLanguage(kind)" :label="t('receivers.language')">
+          <Field v-if="hasLanguage(kind)" :label="tr`Message language`">
             <Select v-model="language" :options="languages" />
           </Field>
         </div>
-        <Field v-if="kind !== 'command' && kind !== 'email'" :label="t('receivers.headers')" :error="headersError">
+        <Field
+          v-if="kind !== 'command' && kind !== 'email'"
+          :label="tr`HTTP headers, one per line`"
+          :error="headersError"
+        >
           <TextInput v-model="draft.headers" mono :rows="2" placeholder="X-Scope-OrgID: ops" />
         </Field>
-        <Field v-if="kind !== 'command'" :label="t('receivers.ca')">
+        <Field v-if="kind !== 'command'" :label="tr`Private certificate authority (PEM)`">
           <TextInput v-model="draft.ca" mono :rows="2" placeholder="-----BEGIN CERTIFICATE-----" />
         </Field>
       </div>
@@ -171,9 +168,9 @@ function send(signal: AbortSignal) {
     <template #failure="{ failure }">
       <TerminalAdvice
         v-if="kind === 'command' && (failure.code === 'needs-consent' || failure.code === 'forbidden')"
-        :text="t('receivers.inTerminal')"
+        :text="tr`A command cannot be approved from a browser. To add it, run this in a terminal:`"
         :command="terminalLine"
-        :copy-label="t('receivers.copy')"
+        :copy-label="tr`Copy the command`"
       />
     </template>
   </FormDialog>

@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
@@ -6,6 +7,7 @@ export default {
     {
       section: 'incidents',
       name: 'receivers',
+      label: t`Receivers`,
       path: 'receivers',
       order: 60,
       component: () => import('./Page.vue'),

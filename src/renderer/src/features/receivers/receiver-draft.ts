@@ -86,7 +86,3 @@ export function toNewReceiver(kind: ReceiverKind, language: ReportLanguage, draf
     target: kind === 'command' ? { kind, command: commandOf(draft) } : serviceOf(kind, draft),
   }
 }
-
-const PRODUCTS: readonly string[] = ['alertmanager', 'slack', 'pagerduty', 'teams', 'ntfy']
-/** The message key of a kind's name. That of a product is the same in every language. */
-export const kindKey = (kind: string): string => `receivers.${PRODUCTS.includes(kind) ? 'products' : 'kinds'}.${kind}`

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The current configuration, the group that decides it, and the previous configurations. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { RecordedEvent } from '#contract/history'
 import type { ClusterDerivation, ConfigurationDerivation } from '#core/observe'
 import { useFormat, useMessageFormatter, useTime } from '../../composables'
@@ -9,6 +8,8 @@ import { drawingNodes } from '../../composables/drawing/drawing'
 import LeaderEpoch from '../../components/epoch/LeaderEpoch.vue'
 import { Panel } from '../../ui'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
+import { labelIn, tr } from '../../ui/i18n'
+import { LIMIT_LABELS } from './labels'
 
 const props = defineProps<{
   configuration: ConfigurationDerivation
@@ -19,16 +20,16 @@ const highlightedId = defineModel<string | null>('lit', { required: true })
 const CHANGES_SHOWN_MAX = 6
 /** The first member reports a new configuration slightly before the others. */
 const SPREAD_MS = 200
-const { t } = useI18n()
 const formatMessage = useMessageFormatter()
 const format = useFormat()
 const time = useTime()
-const voters = computed(() => drawingNodes(props.configuration.group?.nodes ?? [], new Map(), t))
+const voters = computed(() => drawingNodes(props.configuration.group?.nodes ?? [], new Map()))
 const margins = computed(() => {
   const { members, group } = props.configuration
   const ofMembers = {
-    id: 'members',
-    rule: t('route.belongs.holders', { count: members.length }, members.length),
+    id: 'members' as const,
+    rule:
+      members.length === 1 ? tr`Only one member holds every write` : tr`At least one of ${members.length} must survive`,
     canLose: props.derivation.margin.answering - 1,
   }
   return [
@@ -36,8 +37,8 @@ const margins = computed(() => {
     ...(group
       ? [
           {
-            id: 'configuration-group',
-            rule: t('route.belongs.votes', { ...group.margin }),
+            id: 'configuration-group' as const,
+            rule: tr`Raft: ${group.margin.needed} of ${group.margin.voters} must agree on membership`,
             canLose: group.margin.canLose,
           },
         ]
@@ -53,7 +54,7 @@ const changes = computed(() =>
 </script>
 
 <template>
-  <Panel :heading="t('route.belongs.heading')" flush>
+  <Panel :heading="tr`Membership`" flush>
     <template #tools><LeaderEpoch v-if="'value' in derivation.fence" :fence="derivation.fence.value" /></template>
     <dl>
       <div
@@ -61,19 +62,13 @@ const changes = computed(() =>
         :key="id"
         :class="{ limiting: id === configuration.limitedBy, none: canLose !== null && canLose <= 0 }"
       >
-        <dt>{{ t(`route.belongs.${id}`) }} <small>{{ rule }}</small></dt>
+        <dt>{{ labelIn(LIMIT_LABELS, id) }} <small>{{ rule }}</small></dt>
         <dd>
-          {{
-            canLose === null
-              ? t('drawing.roles.unknown')
-              : canLose < 0
-                ? t('route.belongs.lost')
-                : t('route.belongs.canLose', { n: canLose })
-          }}
+          {{ canLose === null ? tr`Unknown` : canLose < 0 ? tr`too few` : tr`can lose ${canLose}` }}
         </dd>
       </div>
     </dl>
-    <ul class="voters" :aria-label="t('route.belongs.configuration-group')">
+    <ul class="voters" :aria-label="tr`Configuration group`">
       <li
         v-for="node of voters"
         :key="node.id"
@@ -100,7 +95,7 @@ const changes = computed(() =>
       >
       <time>{{ format.when(atMs) }}</time>
     </button>
-    <p v-if="changes.length === 0" class="faint">{{ t('route.belongs.unchanged') }}</p>
+    <p v-if="changes.length === 0" class="faint">{{ tr`No configuration change was recorded up to this time.` }}</p>
   </Panel>
 </template>
 

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** One follower: its replication status, its current lag, and its lag over time. */
 import { computed, useTemplateRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Download, Image } from 'lucide-vue-next'
 import { isUnknown } from '#core/observation'
 import type { FollowerLag } from '#core/observe/types'
@@ -12,6 +11,13 @@ import type { TimeRange } from '../../composables/charts/range'
 import { useLagText } from '../../composables/metrics/useLagText'
 import TimeChart from '../../components/charts/TimeChart.vue'
 import { FormattedNumber, IconButton } from '../../ui'
+import { findLabel, labelIn, locale, tr } from '../../ui/i18n'
+import {
+  REPLICATION_BASIS_LABELS,
+  REPLICATION_STAGE_LABELS,
+  REPLICATION_STANDING_LABELS,
+  REPLICATION_UNIT_LABELS,
+} from './labels'
 import { CEILING_MIN, lagText, lagStatusOf, type LagUnit } from './model'
 
 const props = defineProps<{
@@ -35,7 +41,6 @@ const props = defineProps<{
   fault?: string | undefined
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
-const { t, locale } = useI18n()
 const format = useFormat()
 const toasts = useToasts()
 const chart = useTemplateRef<{ csv(): string; png(): Uint8Array | null }>('chart')
@@ -49,30 +54,30 @@ const unreachableForText = computed(() =>
   props.lag && !isUnknown(props.lag.silentForMs) ? format.value.span(props.lag.silentForMs) : '–',
 )
 const statusText = computed(() => {
-  if (props.leads) return t('replication.standing.leads')
+  if (props.leads) return tr`current leader; its earlier lag is shown below`
   if (props.fault) return props.fault
-  if (lagStatus.value === 'silent') return t('replication.standing.silent', { span: unreachableForText.value })
+  if (lagStatus.value === 'silent') return tr`no response for ${unreachableForText.value}: lag unknown`
   const { lag } = props
-  if (!lag || lagStatus.value === 'unknown') return t('replication.standing.unknown')
+  if (!lag || lagStatus.value === 'unknown') return tr`lag not reported`
   const rate = isUnknown(lag.trendPerSecond)
     ? null
     : format.value.number(Math.abs(lag.trendPerSecond), Math.abs(lag.trendPerSecond) < 10 ? 1 : 0)
   const eta = isUnknown(lag.etaSeconds) ? null : format.value.span(lag.etaSeconds * 1000)
   if (lagStatus.value === 'catching-up' && eta !== null && rate !== null)
-    return t('replication.standing.catchingUpIn', { rate, eta })
-  if (lagStatus.value === 'catching-up') return t('replication.standing.catchingUp', { rate: rate ?? '–' })
-  if (lagStatus.value === 'falling-behind') return t('replication.standing.fallingBehind', { rate: rate ?? '–' })
-  return t(`replication.standing.${lagStatus.value === 'level' && props.isOwnBacklog ? 'applied' : lagStatus.value}`)
+    return tr`catching up by ${rate} entries per second; in sync in ${eta}`
+  if (lagStatus.value === 'catching-up') return tr`catching up by ${rate ?? '–'} entries per second`
+  if (lagStatus.value === 'falling-behind') return tr`falling behind by ${rate ?? '–'} entries per second`
+  return lagStatus.value === 'level' && props.isOwnBacklog
+    ? tr`has applied everything it received`
+    : (findLabel(REPLICATION_STANDING_LABELS, lagStatus.value) ?? '')
 })
-const chartLabel = computed(() =>
-  t('replication.chartLabel', { name: props.name, unit: t(`replication.units.${props.unit}`) }),
-)
+const chartLabel = computed(() => tr`Replication lag of ${props.name}, ${labelIn(REPLICATION_UNIT_LABELS, props.unit)}`)
 
 async function save(kind: 'csv' | 'png'): Promise<void> {
   const content = kind === 'csv' ? chart.value?.csv() : chart.value?.png()
   if (content === undefined || content === null) return
   const result = await saveFile(`lag-${props.unit}-${props.name}.${kind}`, content)
-  if (!result.ok) toasts.fail(t('page.saveFailed'), result.error)
+  if (!result.ok) toasts.fail(tr`Could not save the file`, result.error)
 }
 </script>
 
@@ -86,21 +91,23 @@ async function save(kind: 'csv' | 'png'): Promise<void> {
       </p>
       <p class="words"><span class="sign" aria-hidden="true" />{{ statusText }}</p>
       <p v-if="lag" class="by">
-        {{ t('replication.by', { name: byName }) }} · {{ t(`replication.stages.${lag.stage}`) }} ·
-        {{ t(`replication.basis.${lag.basis}`)
+        {{ tr`reported by ${byName}` }} · {{ labelIn(REPLICATION_STAGE_LABELS, lag.stage) }} ·
+        {{ labelIn(REPLICATION_BASIS_LABELS, lag.basis)
         }}<template v-if="!isUnknown(lag.flow)"> · <span class="mono">{{ lag.flow }}</span></template>
       </p>
       <span class="tools">
-        <IconButton size="s" :label="t('page.exportPng', { what: chartLabel })" @press="save('png')"
+        <IconButton size="s" :label="tr`Save as PNG: ${chartLabel}`" @press="save('png')"
           ><Image :size="13"
         /></IconButton>
-        <IconButton size="s" :label="t('page.exportCsv', { what: chartLabel })" @press="save('csv')"
+        <IconButton size="s" :label="tr`Save as CSV: ${chartLabel}`" @press="save('csv')"
           ><Download :size="13"
         /></IconButton>
       </span>
     </header>
     <div class="chart">
-      <p v-if="lines.length === 0" class="none">{{ loading ? t('page.loading') : t('replication.noPoints') }}</p>
+      <p v-if="lines.length === 0" class="none">
+        {{ loading ? tr`Loading…` : tr.context('replication')`No data in this time range.` }}
+      </p>
       <TimeChart
         v-else
         ref="chart"
@@ -115,7 +122,7 @@ async function save(kind: 'csv' | 'png'): Promise<void> {
         metric="lag"
         :unit="unit"
         :format-value="(value, isEstimate) => lagText(value, unit, locale, isEstimate)"
-        :no-value-text="t('page.noValue')"
+        :no-value-text="tr`not measured`"
         @seek="emit('seek', $event)"
       />
     </div>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The lag of each follower, now and over time. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isDown } from '#core/observation'
 import { DEFAULT_THRESHOLDS, leaderOf } from '#core/observe'
 import { useDerivation, useTime } from '../../composables'
@@ -11,11 +10,11 @@ import { useMoments } from '../../composables/moments/moments'
 import { useStable } from '../../composables/moments/useStable'
 import { Button, EmptyState } from '../../ui'
 import { faultTextOf } from '../../composables/drawing/drawing'
+import { tr } from '../../ui/i18n'
 import FollowerPanel from './FollowerPanel.vue'
 import { chartedOf, CHARTS_MAX, followersOf, linesOf, type PairCharts } from './model'
 
 const props = defineProps<{ clusterId: string; charts: PairCharts }>()
-const { t } = useI18n()
 const time = useTime()
 const derivation = useDerivation(() => props.clusterId)
 const isView = computed(() => derivation.value?.rule === 'last-view')
@@ -38,10 +37,7 @@ const followers = computed(() =>
 const leaderId = computed(() => (derivation.value ? leaderOf(derivation.value) : null))
 /** Lag has the colour of its follower. What a former leader has reported is dashed. */
 const reportsOn = (followerId: string) => (id: string) => ({
-  label: t('replication.line', {
-    unit: t(unit.value === 'entries' ? 'replication.units.entries' : 'standbys.lag'),
-    name: nameOf(id),
-  }),
+  label: tr`${unit.value === 'entries' ? tr`Entries` : tr`Replication lag`}, as reported by ${nameOf(id)}:`,
   colour: props.charts.styleOf(followerId).colour,
   dashed: id !== leaderId.value,
 })
@@ -57,7 +53,7 @@ const linesById = computed(() => new Map(charted.value.map((id) => [id, linesOf(
 const nodeOf = (nodeId: string) => derivation.value?.topology.nodes.find(({ id }) => id === nodeId)
 function faultOf(nodeId: string): string | undefined {
   const node = nodeOf(nodeId)
-  return node === undefined || node.fault?.reason === 'lag' ? undefined : faultTextOf(node, t)
+  return node === undefined || node.fault?.reason === 'lag' ? undefined : faultTextOf(node)
 }
 const panels = computed(() =>
   followers.value
@@ -82,27 +78,31 @@ function toggle(id: string): void {
 
 <template>
   <div class="followers">
-    <div class="bar" role="toolbar" :aria-label="t('replication.toolbar')">
+    <div class="bar" role="toolbar" :aria-label="tr`Chart options`">
       <slot />
       <p class="q-muted">
         {{
           isView
-            ? t('replication.inView')
+            ? tr`Every member accepts writes and reports how many it has yet to apply.`
             : leaderId === null
-              ? t('replication.noLeader')
-              : t('replication.leader', { name: nameOf(leaderId) })
+              ? tr.context('replication')`There is no leader.`
+              : tr`${nameOf(leaderId)} is the leader; the others follow it.`
         }}
       </p>
     </div>
-    <EmptyState v-if="followers.length === 0" :title="t('replication.none')" :text="t('replication.noneHint')" />
+    <EmptyState
+      v-if="followers.length === 0"
+      :title="tr`No known followers`"
+      :text="tr`Lag is measured by the leader; it appears once a leader is elected.`"
+    />
     <template v-else>
       <div
         v-if="followers.length > CHARTS_MAX"
         class="choose"
         role="group"
-        :aria-label="t('replication.choose', { count: CHARTS_MAX })"
+        :aria-label="tr`Select up to ${CHARTS_MAX} followers to chart:`"
       >
-        <span>{{ t('replication.choose', { count: CHARTS_MAX }) }}</span>
+        <span>{{ tr`Select up to ${CHARTS_MAX} followers to chart:` }}</span>
         <Button
           v-for="one of followers"
           :key="one.id"
@@ -136,7 +136,11 @@ function toggle(id: string): void {
           @seek="time.goTo"
         />
       </div>
-      <p class="faint">{{ t('replication.hint') }}</p>
+      <p class="faint">
+        {{
+          tr`Charts show the peak of each interval. A gap means no data. Arrow keys move along a chart, Enter goes to that time.`
+        }}
+      </p>
     </template>
   </div>
 </template>

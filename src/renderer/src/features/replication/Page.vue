@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Replication, now and over time: from a leader, from a primary, along a route, or between all pairs of members. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { LAG_HISTORY_METRICS, lagHistoryOf } from '#core/observe'
 import { useClusterMoment, useDerivation, useFailureFormatter, useTime } from '../../composables'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
@@ -11,7 +10,9 @@ import { useMoments } from '../../composables/moments/moments'
 import { useStable } from '../../composables/moments/useStable'
 import ChartSource from '../../components/charts/ChartSource.vue'
 import { FailureNotice, LoadingState, Segmented } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
 import FollowersView from './FollowersView.vue'
+import { REPLICATION_UNIT_LABELS } from './labels'
 import { CEILING_MIN, seriesIn, type LagUnit, type PairCharts } from './model'
 import { logUnitOf } from './primary'
 import PrimaryView from './PrimaryView.vue'
@@ -22,7 +23,6 @@ import LeaderlessView from './LeaderlessView.vue'
 const POINTS_MAX = { ofPair: 150, ofFollower: 900 } as const
 
 const props = defineProps<{ clusterId: string }>()
-const { t } = useI18n()
 const describeFailure = useFailureFormatter()
 const derivation = useDerivation(() => props.clusterId)
 const clusterDerivation = useMoments().derivationOf(props.clusterId)
@@ -83,7 +83,7 @@ const view = computed(() =>
 const units = computed(() =>
   (logUnit.value ? (['seconds', logUnit.value] as const) : (['seconds', 'entries', 'bytes'] as const)).map((value) => ({
     value,
-    text: t(value === 'entries' && derivation.value?.store ? 'pairs.updates' : `replication.units.${value}`),
+    text: value === 'entries' && derivation.value?.store ? tr`Updates` : labelIn(REPLICATION_UNIT_LABELS, value),
   })),
 )
 </script>
@@ -93,16 +93,16 @@ const units = computed(() =>
     <FailureNotice
       v-if="status === 'unavailable'"
       :words="momentFailure && describeFailure(momentFailure)"
-      :title="t('page.momentUnavailable')"
+      :title="tr`No data can be shown for this time`"
     />
     <FailureNotice
       v-if="history.failure.value"
       :words="describeFailure(history.failure.value)"
-      :title="t('replication.historyUnavailable')"
+      :title="tr`Could not load the lag history`"
     />
     <LoadingState v-if="!derivation && status === 'loading'" />
     <component :is="view" v-else :cluster-id="clusterId" :charts="charts">
-      <Segmented v-model="unit" :label="t('replication.unit')" :options="units" />
+      <Segmented v-model="unit" :label="tr`Unit`" :options="units" />
       <ChartSource :cluster-id="clusterId" />
     </component>
   </div>

@@ -1,14 +1,13 @@
 <script setup lang="ts">
 /** The lag between two members over time, on the scale that all pairs share. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useTime } from '../../composables'
 import { peaksOf } from '../../composables/charts/points'
 import TimeChart from '../../components/charts/TimeChart.vue'
+import { locale, tr } from '../../ui/i18n'
 import { lagText, type PairCharts } from './model'
 
 const props = defineProps<{ charts: PairCharts; from: string; to: string; label: string }>()
-const { t, locale } = useI18n()
 const time = useTime()
 const recorded = computed(() =>
   props.charts.series.find(({ key }) => key.nodeId === props.from && key.peerId === props.to),
@@ -38,7 +37,7 @@ const text = (value: number, isEstimate?: boolean): string =>
       :ceiling-at-least="charts.ceiling"
       :unit="charts.unit"
       :format-value="text"
-      :no-value-text="t('page.noValue')"
+      :no-value-text="tr`not measured`"
       @seek="time.goTo"
     />
   </div>

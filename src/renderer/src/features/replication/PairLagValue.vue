@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** The current lag between two members. No value is shown for an unreachable member. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isUnknown, knownOr, unknown } from '#core/observation'
 import type { PairLag } from '#core/observe'
 import { useFormat } from '../../composables'
 import { FormattedNumber } from '../../ui'
+import { locale, tr } from '../../ui/i18n'
 import { currentLagOf, lagText, type LagUnit } from './model'
 
 const props = defineProps<{
@@ -14,7 +14,6 @@ const props = defineProps<{
   unit: LagUnit
   inWords?: boolean
 }>()
-const { t, locale } = useI18n()
 const format = useFormat()
 const unreachableForMs = computed(() => (props.lag && !props.isHeard ? knownOr(props.lag.silentForMs, null) : null))
 const shown = computed(() => {
@@ -22,14 +21,18 @@ const shown = computed(() => {
   if (isUnknown(value)) return value
   const amount = lagText(value, props.unit, locale.value)
   return props.inWords
-    ? t(props.unit === 'entries' ? 'route.entriesBehind' : 'route.behind', { amount }, value === 1 ? 1 : 2)
+    ? props.unit === 'entries'
+      ? (value === 1 ? 1 : 2) === 1
+        ? tr`${amount} entry behind`
+        : tr`${amount} entries behind`
+      : tr`${amount} behind`
     : amount
 })
 </script>
 
 <template>
   <span v-if="unreachableForMs !== null" class="unheard">{{
-    t('pairs.unheard', { span: format.duration(unreachableForMs) })
+    tr`not seen for ${format.duration(unreachableForMs)}`
   }}</span>
   <FormattedNumber v-else :value="shown" :size="inWords ? 'text' : 'm'" />
 </template>

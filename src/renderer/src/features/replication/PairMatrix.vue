@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** The lag between each pair of members: rows are writers, columns are receivers. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isUnknown, unknown, memberMetricOf, type NodeObservation } from '#core/observation'
 import type { PairLag } from '#core/observe'
 import { useFormat } from '../../composables'
 import { FormattedNumber } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
+import { tr } from '../../ui/i18n'
 import { CHARTS_MAX, type PairCharts } from './model'
 import PairChart from './PairChart.vue'
 import PairLagValue from './PairLagValue.vue'
@@ -18,7 +18,6 @@ const props = defineProps<{
   observations: readonly NodeObservation[]
   charts: PairCharts
 }>()
-const { t } = useI18n()
 const format = useFormat()
 /** In a large cluster, only one row has charts. */
 const isLarge = computed(() => props.pairs.length > CHARTS_MAX)
@@ -26,12 +25,10 @@ const chartedAt = ref(0)
 
 function detailOf(pair: PairLag): string {
   if (!pair.isHeard)
-    return isUnknown(pair.entries) || pair.entries === 0n
-      ? ''
-      : t('pairs.unconfirmed', { amount: format.value.number(pair.entries) })
+    return isUnknown(pair.entries) || pair.entries === 0n ? '' : tr`${format.value.number(pair.entries)} unacknowledged`
   return isUnknown(pair.seconds) || pair.seconds === 0 || props.charts.unit === 'seconds'
     ? ''
-    : t('pairs.oldestAgo', { span: format.value.duration(pair.seconds * 1000) })
+    : tr`oldest ${format.value.duration(pair.seconds * 1000)}`
 }
 const rows = computed(() =>
   props.nodes.map((from) => {
@@ -52,8 +49,8 @@ const rows = computed(() =>
   <table :class="{ large: isLarge }">
     <thead>
       <tr>
-        <th scope="col">{{ t('pairs.writtenAt') }}</th>
-        <th v-for="node of nodes" :key="node.id" scope="col">{{ t('pairs.towards', { name: node.name }) }}</th>
+        <th scope="col">{{ tr`written at` }}</th>
+        <th v-for="node of nodes" :key="node.id" scope="col">{{ tr`in flight to ${node.name}` }}</th>
       </tr>
     </thead>
     <tbody>
@@ -66,7 +63,7 @@ const rows = computed(() =>
           >
           <small>{{ [from.roleText, from.domain].filter(Boolean).join(', ') }}</small>
           <label v-if="isLarge" class="name faint"
-            ><input v-model="chartedAt" type="radio" name="charted" :value="at" />{{ t('pairs.charts')
+            ><input v-model="chartedAt" type="radio" name="charted" :value="at" />{{ tr`Charts`
             }}<span class="visually-hidden">{{ from.name }}</span></label
           >
         </th>
@@ -82,10 +79,10 @@ const rows = computed(() =>
               :charts="charts"
               :from="from.id"
               :to="to.id"
-              :label="t('pairs.chart', { from: from.name, to: to.name })"
+              :label="tr`Lag from ${from.name} to ${to.name}`"
             />
           </div>
-          <p v-else><FormattedNumber :value="requests" /> <small>{{ t('pairs.requests') }}</small></p>
+          <p v-else><FormattedNumber :value="requests" /> <small>{{ tr`local requests per second` }}</small></p>
         </td>
       </tr>
     </tbody>

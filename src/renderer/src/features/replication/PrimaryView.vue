@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** One primary with standbys: current and past lag, and the log retained by replication slots. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { SeriesPoints } from '#contract/history'
 import { useClusterMoment, useDerivation, useTime } from '../../composables'
 import { peaksOf, type ChartSeries } from '../../composables/charts/points'
@@ -11,6 +10,7 @@ import { useSeries } from '../../composables/charts/useSeries'
 import { aggregateLine } from '../../composables/metrics/model'
 import { useStable } from '../../composables/moments/useStable'
 import { Panel } from '../../ui'
+import { locale, tr } from '../../ui/i18n'
 import { CEILING_MIN, estimatesOf, lagText, type PairCharts } from './model'
 import { logUnitOf, primaryOf, stagesOf, memberReportsOf } from './primary'
 import SlotTable from './SlotTable.vue'
@@ -21,7 +21,6 @@ const LINES_MAX = 7
 const POINTS_MAX = 300
 
 const props = defineProps<{ clusterId: string; charts: PairCharts }>()
-const { t, locale } = useI18n()
 const time = useTime()
 const derivation = useDerivation(() => props.clusterId)
 const { moment } = useClusterMoment(() => props.clusterId)
@@ -71,9 +70,7 @@ function linesOf(
 }
 const lagSeries = computed(() => props.charts.series)
 const lagLines = computed(() => linesOf(lagSeries.value.filter(({ key }) => nameOf(key.peerId) !== undefined)))
-const retainedLines = computed(() =>
-  linesOf(retainedBytes.series.value ?? [], (slot, name) => t('standbys.keptOn', { slot, name })),
-)
+const retainedLines = computed(() => linesOf(retainedBytes.series.value ?? [], (slot, name) => tr`${slot} on ${name}`))
 const hasSlots = computed(() => reports.value.some(({ group }) => (group.slots?.length ?? 0) > 0))
 const shared = computed(() => ({
   fromMs: range.value.fromMs,
@@ -81,15 +78,17 @@ const shared = computed(() => ({
   locale: locale.value,
   momentMs: time.viewMs,
   marks: marks.value,
-  noValueText: t('page.noValue'),
+  noValueText: tr`not measured`,
 }))
 </script>
 
 <template>
   <div v-if="derivation" class="view">
     <Panel
-      :heading="t('standbys.heading')"
-      :note="primary ? t('standbys.note', { name: primary.name }) : t('standbys.noPrimary')"
+      :heading="tr`Replication progress`"
+      :note="
+        primary ? tr`lag behind the latest write on ${primary.name}` : tr`There is no primary, so lag is not measured.`
+      "
       flush
     >
       <StageTable
@@ -102,16 +101,16 @@ const shared = computed(() => ({
       />
     </Panel>
     <div class="halves">
-      <Panel :heading="t('standbys.lag')">
+      <Panel :heading="tr`Replication lag`">
         <template #tools><slot /></template>
         <div class="column">
           <p v-if="lagLines.length === 0" class="faint">
-            {{ charts.isLoading ? t('page.loading') : t('replication.noPoints') }}
+            {{ charts.isLoading ? tr`Loading…` : tr.context('replication')`No data in this time range.` }}
           </p>
           <div v-else class="chart">
             <TimeChart
               v-bind="shared"
-              :label="t('standbys.lag')"
+              :label="tr`Replication lag`"
               :series="lagLines"
               :unit="charts.unit"
               :ceiling-at-least="CEILING_MIN[charts.unit]"
@@ -121,12 +120,12 @@ const shared = computed(() => ({
           </div>
         </div>
       </Panel>
-      <Panel v-if="retainedLines.length > 0" :heading="t('standbys.kept')">
+      <Panel v-if="retainedLines.length > 0" :heading="tr`WAL retained for slots`">
         <div class="column">
           <div class="chart">
             <TimeChart
               v-bind="shared"
-              :label="t('standbys.kept')"
+              :label="tr`WAL retained for slots`"
               :series="retainedLines"
               unit="bytes"
               :ceiling-at-least="CEILING_MIN.bytes"

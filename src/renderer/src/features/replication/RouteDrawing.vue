@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** Draws the members of a configuration as a chain or a star, with the lag of each link above its chart. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isUnknown, unknown, memberMetricOf, type ClusterMoment, type ReplicationRoute } from '#core/observation'
 import type { ClusterDerivation } from '#core/observe'
 import { useFormat } from '../../composables'
 import { drawingNodes } from '../../composables/drawing/drawing'
 import { FormattedNumber } from '../../ui'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
+import { tr } from '../../ui/i18n'
 import type { PairCharts } from './model'
 import PairChart from './PairChart.vue'
 import PairLagValue from './PairLagValue.vue'
@@ -22,9 +22,8 @@ const props = defineProps<{
   pacerId: string | undefined
 }>()
 const highlightedId = defineModel<string | null>('lit', { required: true })
-const { t } = useI18n()
 const format = useFormat()
-const nodes = computed(() => drawingNodes(props.derivation.topology.nodes, new Map(), t))
+const nodes = computed(() => drawingNodes(props.derivation.topology.nodes, new Map()))
 const members = computed(() =>
   props.hops.flatMap((hop, at) =>
     nodes.value
@@ -62,9 +61,9 @@ const committed = computed(() => {
 <template>
   <div class="route" :class="route" :style="{ gridTemplateColumns: columns }">
     <p v-if="route === 'line'" class="end">
-      <b>{{ t('route.requests') }}</b><i class="arrow" /><FormattedNumber
+      <b>{{ tr.context('route')`Requests` }}</b><i class="arrow" /><FormattedNumber
         :value="requests"
-        :unit="`/${t('ui.units.s')}`"
+        :unit="`/${tr`s`}`"
       />
     </p>
     <template v-for="{ id, node, seat, sender, lag, where, flushMs, rttMs } of members" :key="id">
@@ -76,15 +75,8 @@ const committed = computed(() => {
       >
         <b><PairLagValue :lag="lag" :is-heard="rttMs !== null" :unit="charts.unit" in-words /></b>
         <i class="arrow" /><i class="arrow back" />
-        <span class="faint">{{
-          rttMs === null ? t('route.noRoundTrip') : t('route.roundTrip', { span: format.milliseconds(rttMs) })
-        }}</span>
-        <PairChart
-          :charts="charts"
-          :from="sender.id"
-          :to="id"
-          :label="t('pairs.chart', { from: sender.name, to: node.name })"
-        />
+        <span class="faint">{{ rttMs === null ? tr`RTT not measured` : tr`RTT ${format.milliseconds(rttMs)}` }}</span>
+        <PairChart :charts="charts" :from="sender.id" :to="id" :label="tr`Lag from ${sender.name} to ${node.name}`" />
       </div>
       <div
         class="member"
@@ -99,17 +91,15 @@ const committed = computed(() => {
         <h3>{{ node.name }}</h3>
         <span :class="{ down: node.glyph === 'down' }">{{ node.roleText }}</span>
         <span v-if="where" class="faint">{{ where }}</span>
-        <b v-if="flushMs !== null" :class="{ slow: id === pacerId }">{{
-          t('route.disk', { span: format.milliseconds(flushMs) })
-        }}</b>
+        <b v-if="flushMs !== null" :class="{ slow: id === pacerId }">{{ tr`disk ${format.milliseconds(flushMs)}` }}</b>
       </div>
     </template>
     <p v-if="route === 'line'" class="end">
-      <b>{{ t('topology.said.committed') }}</b><i class="arrow" /><FormattedNumber :value="committed" />
+      <b>{{ tr`Committed` }}</b><i class="arrow" /><FormattedNumber :value="committed" />
     </p>
   </div>
-  <ul v-if="others.length > 0" class="others" :aria-label="t('route.others')">
-    <li class="faint" aria-hidden="true">{{ t('route.others') }}</li>
+  <ul v-if="others.length > 0" class="others" :aria-label="tr`Outside the configuration`">
+    <li class="faint" aria-hidden="true">{{ tr`Outside the configuration` }}</li>
     <li v-for="node of others" :key="node.id">
       <svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true">
         <GlyphShape :glyph="node.glyph" :stale="node.stale" /></svg

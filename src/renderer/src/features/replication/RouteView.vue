@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Primary-backup and chain replication: the route, the breakdown of write latency, and the membership. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { Metric } from '#contract/history'
 import { knownOr } from '#core/observation'
 import { useClusterMoment, useDerivation, useFormat, useTime } from '../../composables'
@@ -12,10 +11,12 @@ import { useSeries } from '../../composables/charts/useSeries'
 import { useStable } from '../../composables/moments/useStable'
 import { aggregateLine } from '../../composables/metrics/model'
 import { EmptyState, Notice, Panel } from '../../ui'
+import { labelIn, locale, tr } from '../../ui/i18n'
 import type { PairCharts } from './model'
 import { writeSegmentsOf, bottleneckOf, recentMedianOf, type Hop } from './route'
 import RouteDrawing from './RouteDrawing.vue'
 import ConfigurationPanel from './ConfigurationPanel.vue'
+import { ROUTE_HEADINGS, ROUTE_NOTES } from './labels'
 import WriteLatencyBreakdown from './WriteLatencyBreakdown.vue'
 
 const [FLUSH, COMMIT] = ['flush-p50-ms', 'commit-p50-ms'] as const
@@ -24,7 +25,6 @@ const IDLE_AFTER_MS = 10_000
 const POINTS_MAX = 300
 
 const props = defineProps<{ clusterId: string; charts: PairCharts }>()
-const { t, locale } = useI18n()
 const format = useFormat()
 const time = useTime()
 const derivation = useDerivation(() => props.clusterId)
@@ -79,11 +79,11 @@ const latencySeries = computed((): readonly ChartSeries[] => {
   return whole.length === 0
     ? []
     : [
-        { id: '', label: t('route.whole'), colour: 'strong', points: whole },
+        { id: '', label: tr.context('route')`total`, colour: 'strong', points: whole },
         ...names.value.flatMap(({ id, name }) => {
           const flushes = recorded(FLUSH, id)
           return flushes
-            ? [{ id, label: t('route.diskOf', { name }), ...props.charts.styleOf(id), points: peaksOf(flushes) }]
+            ? [{ id, label: tr`disk of ${name}`, ...props.charts.styleOf(id), points: peaksOf(flushes) }]
             : []
         }),
       ]
@@ -92,7 +92,7 @@ const latencySeries = computed((): readonly ChartSeries[] => {
 
 <template>
   <div v-if="derivation?.configuration" class="view">
-    <Panel :heading="t(`route.${route}.heading`)" :note="t(`route.${route}.note`)" flush>
+    <Panel :heading="labelIn(ROUTE_HEADINGS, route)" :note="labelIn(ROUTE_NOTES, route)" flush>
       <template #tools><slot /></template>
       <RouteDrawing
         v-model:lit="highlightedId"
@@ -106,8 +106,12 @@ const latencySeries = computed((): readonly ChartSeries[] => {
     </Panel>
     <div class="below">
       <Panel
-        :heading="t('route.write')"
-        :note="idleMs === null ? t('route.writeNote') : t('route.idle', { span: format.duration(idleMs) })"
+        :heading="tr`Write path`"
+        :note="
+          idleMs === null
+            ? tr`assembled from each member’s measurements in the last minute`
+            : tr`no write for ${format.duration(idleMs)}; showing the most recent ones`
+        "
       >
         <div class="column">
           <WriteLatencyBreakdown
@@ -120,24 +124,20 @@ const latencySeries = computed((): readonly ChartSeries[] => {
           />
           <EmptyState
             v-else-if="latencySeries.length === 0"
-            :title="t('route.noWrites')"
-            :text="t('route.noWritesHint')"
+            :title="tr`No write was measured in this time range`"
+            :text="tr`Start the load in the Lab, or choose a longer time range.`"
           />
-          <p v-else class="faint">{{ t('route.unmeasured') }}</p>
-          <Notice v-if="bottleneck" severity="warning" :title="t('route.pace', { name: bottleneck.name })">
+          <p v-else class="faint">{{ tr`No write has been measured along this whole path.` }}</p>
+          <Notice v-if="bottleneck" severity="warning" :title="tr`${bottleneck.name}’s disk is the bottleneck.`">
             {{
-              t('route.paceText', {
-                name: bottleneck.name,
-                slow: format.milliseconds(bottleneck.flushMs),
-                others: format.milliseconds(bottleneck.othersMs),
-              })
+              tr`A write waits for every member; ${bottleneck.name} takes ${format.milliseconds(bottleneck.flushMs)}, the others at most ${format.milliseconds(bottleneck.othersMs)}.`
             }}
           </Notice>
           <template v-if="latencySeries.length > 0">
-            <h3>{{ t('route.waited') }}</h3>
+            <h3>{{ tr`Write latency breakdown` }}</h3>
             <div class="chart">
               <TimeChart
-                :label="t('route.waited')"
+                :label="tr`Write latency breakdown`"
                 :series="latencySeries"
                 :from-ms="range.fromMs"
                 :to-ms="range.toMs"
@@ -146,7 +146,7 @@ const latencySeries = computed((): readonly ChartSeries[] => {
                 :marks="marks"
                 unit="ms"
                 :format-value="format.milliseconds"
-                :no-value-text="t('page.noValue')"
+                :no-value-text="tr`not measured`"
                 @seek="time.goTo"
               />
             </div>

@@ -1,14 +1,14 @@
 <script setup lang="ts">
 /** The replication slots of all members, and how much log each retains. The order does not depend on the values. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isUnknown } from '#core/observation'
 import { DataTable, FormattedNumber, Panel, type Column } from '../../ui'
+import { labelIn, locale, tr } from '../../ui/i18n'
+import { SLOT_STATE_LABELS, slotKindLabels } from './labels'
 import { lagText } from './model'
 import type { MemberReport } from './primary'
 
 const props = defineProps<{ words: readonly MemberReport[] }>()
-const { t, locale } = useI18n()
 const rows = computed(() =>
   props.words.flatMap(({ nodeId, name: member, group }) =>
     (group.slots ?? [])
@@ -23,26 +23,18 @@ const rows = computed(() =>
   ),
 )
 const columns = computed((): Column<(typeof rows.value)[number]>[] => [
-  { id: 'slot', text: t('standbys.slots.slot'), isHeader: true, value: (row) => row.name },
-  { id: 'on', text: t('standbys.slots.on'), value: (row) => row.member },
-  {
-    id: 'kind',
-    text: t('standbys.slots.kind'),
-    value: (row) => t(`standbys.slots.${row.kind}`, { database: row.database ?? '' }),
-  },
-  {
-    id: 'inUse',
-    text: t('standbys.slots.inUse'),
-    value: (row) => t(row.isActive ? 'standbys.slots.yes' : 'standbys.slots.no'),
-  },
-  { id: 'keeps', text: t('standbys.slots.keeps'), align: 'end' },
+  { id: 'slot', text: tr`Slot`, isHeader: true, value: (row) => row.name },
+  { id: 'on', text: tr.context('standbys-slots')`Member`, value: (row) => row.member },
+  { id: 'kind', text: tr`Type`, value: (row) => labelIn(slotKindLabels(row.database ?? ''), row.kind) },
+  { id: 'inUse', text: tr.context('standbys')`Active`, value: (row) => (row.isActive ? tr`yes` : tr`no`) },
+  { id: 'keeps', text: tr`Retained`, align: 'end' },
 ])
 </script>
 
 <template>
-  <Panel :heading="t('standbys.slots.heading')" :note="t('standbys.slots.note')" flush>
+  <Panel :heading="tr`Replication slots`" :note="tr`WAL retained by each slot`" flush>
     <DataTable
-      :label="t('standbys.slots.heading')"
+      :label="tr`Replication slots`"
       :rows="rows"
       :columns="columns"
       :row-key="(row) => row.key"
@@ -50,7 +42,7 @@ const columns = computed((): Column<(typeof rows.value)[number]>[] => [
     >
       <template #cell-keeps="{ row }">
         <FormattedNumber v-if="row.state !== 'lost'" :value="row.keeps" /> <span v-if="row.state !== 'kept'">{{
-          t(`standbys.slots.${row.state}`)
+          labelIn(SLOT_STATE_LABELS, row.state)
         }}</span>
       </template>
     </DataTable>

@@ -3,16 +3,17 @@
  * The lag of each member at each replication stage. The right edge is the newest write, and lag extends to the left.
  */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { lagParts } from '#contract/lag-text'
 import { isUnknown, knownOr, positionLabel, unknown, type Measured, type Position, type Stage } from '#core/observation'
 import { replicationLagOf, type ClusterDerivation, type FollowerLag } from '#core/observe'
-import { useFormat, useTranslation } from '../../composables'
+import { useFormat } from '../../composables'
 import { drawingNodes, faultTextOf } from '../../composables/drawing/drawing'
 import { formatEpoch } from '../../composables/epoch/epoch'
 import { useMessageFormatter } from '../../composables/message/useMessageFormatter'
 import { FormattedNumber } from '../../ui'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
+import { labelIn, locale, tr, translate } from '../../ui/i18n'
+import { STANDBY_STAGE_LABELS, STANDBY_SYNC_LABELS, standbyCourseLabels, standbyNotes } from './labels'
 import { lagText, type PairCharts } from './model'
 import { behindOf, lagTrendOf, scaleOf, standbyProblemOf, type MemberReport } from './primary'
 import StageMark from './StageMark.vue'
@@ -25,9 +26,8 @@ const props = defineProps<{
   unit: Position['unit']
   styleOf: PairCharts['styleOf']
 }>()
-const { t, locale } = useI18n()
 const formatMessage = useMessageFormatter()
-const [format, translate] = [useFormat(), useTranslation()]
+const format = useFormat()
 const scale = computed(() => scaleOf(props.derivation.lag, props.unit))
 const text = (distance: number | bigint): string =>
   Number(distance) === 0 ? '0' : lagText(Number(distance), props.unit, locale.value)
@@ -39,25 +39,28 @@ const waiting = computed(() => {
   const { waitsFor, peers = [] } = props.primary?.group ?? {}
   if (waitsFor === undefined)
     return peers.some(({ sync }) => sync === 'async') && peers.every(({ sync }) => sync === 'async')
-      ? t('standbys.noWait')
+      ? tr`Commits do not wait for a standby`
       : ''
   return waitsFor.among.length === 0
-    ? t('standbys.waitsInVain')
-    : t('standbys.waits', { count: waitsFor.count, names: waitsFor.among.map(nameOf).join(', ') })
+    ? tr`Commits are blocked: no standby can acknowledge them`
+    : tr`Each commit waits for ${waitsFor.count} of: ${waitsFor.among.map(nameOf).join(', ')}`
 })
 
 function trendText(lag: FollowerLag): Measured<string> {
   const course = lagTrendOf(lag, props.unit)
   const node = props.derivation.topology.nodes.find(({ id }) => id === lag.nodeId)
-  const fault = node && faultTextOf(node, t)
+  const fault = node && faultTextOf(node)
   if (fault !== undefined && course !== 'falling' && course !== 'gaining') return fault
   if (course === null) return unknown('not-measured')
   return course === 'level'
-    ? t('standbys.level')
-    : t(`standbys.course.${course}`, {
-        rate: text(Math.abs(knownOr(lag.trendPerSecond, 0))),
-        eta: format.value.duration(knownOr(lag.etaSeconds, 0) * 1_000),
-      })
+    ? tr`nothing to replay`
+    : labelIn(
+        standbyCourseLabels({
+          rate: text(Math.abs(knownOr(lag.trendPerSecond, 0))),
+          eta: format.value.duration(knownOr(lag.etaSeconds, 0) * 1_000),
+        }),
+        course,
+      )
 }
 
 function lagMetricsOf(lag: FollowerLag) {
@@ -85,7 +88,6 @@ const rows = computed(() => {
   const members = drawingNodes(
     topology.nodes.filter(({ id }) => positions.some(({ nodeId }) => nodeId === id)),
     new Map(),
-    t,
   )
   const nonMembers = lags
     .filter(({ nodeId }) => !members.some(({ id }) => id === nodeId))
@@ -93,7 +95,7 @@ const rows = computed(() => {
       id: nodeId,
       name,
       glyph: 'unknown' as const,
-      roleText: t(isSubscriber ? 'standbys.subscriber' : 'standbys.unasked'),
+      roleText: isSubscriber ? tr`subscriber` : tr`standby, cannot be polled`,
       stale: false,
       isFaulty: false,
     }))
@@ -113,8 +115,7 @@ const rows = computed(() => {
         group === undefined || isUnknown(group.fence)
           ? ''
           : `${formatMessage({ key: `fence.${group.fence.kind}`, parameters: {} })} ${formatEpoch(group.fence)}`
-      const fedBy =
-        lag && lag.by !== props.primary?.nodeId ? t('standbys.notes.fed-by', { name: nameOf(lag.by) }) : null
+      const fedBy = lag && lag.by !== props.primary?.nodeId ? tr`relative to its upstream ${nameOf(lag.by)}` : null
       const figures = lag && lagMetricsOf(lag)
       const last = group === undefined || isUnknown(group.log.last) ? null : positionLabel(group.log.last)
       return {
@@ -126,12 +127,14 @@ const rows = computed(() => {
         isPrimary: node.id === props.primary?.nodeId,
         note:
           trouble === null
-            ? (fedBy ?? (lag?.sync ? t(`standbys.sync.${lag.sync}`) : ''))
-            : t(`standbys.notes.${trouble}`, { fence }),
+            ? (fedBy ?? (lag?.sync ? labelIn(STANDBY_SYNC_LABELS, lag.sync) : ''))
+            : labelIn(standbyNotes(fence), trouble),
         position:
           last === null || (figures?.marks.length ?? 0) > 0
             ? ''
-            : t(group?.role === 'primary' ? 'standbys.newest' : 'standbys.reached', { position: last }),
+            : group?.role === 'primary'
+              ? tr`latest write ${last}`
+              : tr`at ${last}`,
       }
     })
     .sort((one, other) => Number(other.isPrimary) - Number(one.isPrimary))
@@ -139,23 +142,23 @@ const rows = computed(() => {
 </script>
 
 <template>
-  <table :aria-label="t('standbys.heading')">
+  <table :aria-label="tr`Replication progress`">
     <thead>
       <tr>
-        <th scope="col" class="who">{{ t('standbys.member') }}</th>
+        <th scope="col" class="who">{{ tr.context('standbys')`Member` }}</th>
         <th scope="col" class="drawn">
-          <span class="visually-hidden">{{ t('standbys.scale') }}</span>
+          <span class="visually-hidden">{{ tr`Lag, on a logarithmic scale` }}</span>
           <div class="track" aria-hidden="true">
             <span v-for="tick of scale.ticks" :key="tick" class="at" :style="{ left: left(tick) }">{{
               text(tick)
             }}</span>
           </div>
         </th>
-        <th scope="col" class="end lag">{{ t('standbys.lag') }}</th>
+        <th scope="col" class="end lag">{{ tr`Replication lag` }}</th>
         <th v-for="stage of stages" :key="stage" scope="col" class="end">
-          <span class="stage"><StageMark :stage="stage" />{{ t(`standbys.stages.${stage}`) }}</span>
+          <span class="stage"><StageMark :stage="stage" />{{ labelIn(STANDBY_STAGE_LABELS, stage) }}</span>
         </th>
-        <th scope="col" class="end course">{{ t('standbys.trend') }}</th>
+        <th scope="col" class="end course">{{ tr`Trend` }}</th>
       </tr>
     </thead>
     <tbody>

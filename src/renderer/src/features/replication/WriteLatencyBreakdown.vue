@@ -4,9 +4,9 @@
  * wait.
  */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useFormat } from '../../composables'
 import { niceCeiling } from '../../composables/charts/points'
+import { tr } from '../../ui/i18n'
 import type { WriteSegment } from './route'
 
 const props = defineProps<{
@@ -16,7 +16,6 @@ const props = defineProps<{
   isOld: boolean
 }>()
 const highlightedId = defineModel<string | null>('lit', { required: true })
-const { t } = useI18n()
 const format = useFormat()
 const STEPS_MAX = 8
 const scale = computed(() => {
@@ -46,11 +45,11 @@ const share = (ms: number): string => `${(100 * ms) / scale.value.stepMs / scale
           class="disk"
           :style="{ width: share(leg.flushMs) }"
       /></span>
-      <span>{{ t('route.disk', { span: format.milliseconds(leg.flushMs) }) }}</span>
+      <span>{{ tr`disk ${format.milliseconds(leg.flushMs)}` }}</span>
     </li>
     <li>
-      <b>{{ t('route.client') }}</b><span class="track"><i class="told" :style="{ width: share(toldMs) }" /></span
-      ><b>{{ t('route.told', { span: format.milliseconds(toldMs) }) }}</b>
+      <b>{{ tr`Client` }}</b><span class="track"><i class="told" :style="{ width: share(toldMs) }" /></span
+      ><b>{{ tr`acknowledged after ${format.milliseconds(toldMs)}` }}</b>
     </li>
     <li aria-hidden="true">
       <span class="axis faint"

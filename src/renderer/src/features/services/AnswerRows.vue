@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** One DNS name: where it points and why. Opened, it lists every member with its own reason. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { ChevronDown, ChevronRight } from 'lucide-vue-next'
 import type { Query } from '#contract/discovery'
 import type { Candidate, Endpoint } from '#core/observe'
 import { useConsole, useFailureFormatter, useFormat, useMessageFormatter } from '../../composables'
 import { Badge, Button, CopyButton, IconButton } from '../../ui'
+import { tr } from '../../ui/i18n'
 import ConfirmButtons from './ConfirmButtons.vue'
 import { useTimedQuery } from './useTimedQuery'
 
@@ -14,7 +14,6 @@ const ADDRESSES_SHOWN_MAX = 3
 
 const props = defineProps<{ name: string; query: Query; canDeregister?: boolean }>()
 const emit = defineEmits<{ deregister: [address: string] }>()
-const { t } = useI18n()
 const [client, format, formatMessage, formatFailure] = [
   useConsole(),
   useFormat(),
@@ -34,19 +33,23 @@ const members = computed((): readonly (Candidate | Endpoint)[] => [
 ])
 
 function lagText({ seconds, bytes, entries }: Endpoint['lag']): string {
-  if (bytes === 0 && entries === 0) return t('services.noLag')
+  if (bytes === 0 && entries === 0) return tr`No lag`
   const known =
     seconds !== null ? format.value.milliseconds(seconds * 1_000) : bytes === null ? null : format.value.bytes(bytes)
   const lag =
     known ??
-    (entries === null ? t('services.unknown') : t('services.entries', { n: format.value.number(entries) }, entries))
-  return t('services.lag', { lag })
+    (entries === null
+      ? tr`Unknown`
+      : entries === 1
+        ? tr`${format.value.number(entries)} entry`
+        : tr`${format.value.number(entries)} entries`)
+  return tr`Lag: ${lag}`
 }
 
 const metricsOf = ({ role, lag, latencyMs }: Endpoint): string =>
   [
     ...(role === 'replica' ? [lagText(lag)] : []),
-    ...(latencyMs === null ? [] : [t('services.latency', { latency: format.value.milliseconds(latencyMs) })]),
+    ...(latencyMs === null ? [] : [tr`Latency: ${format.value.milliseconds(latencyMs)}`]),
   ].join(' · ')
 </script>
 
@@ -54,11 +57,11 @@ const metricsOf = ({ role, lag, latencyMs }: Endpoint): string =>
   <tr :data-name="name">
     <th scope="row">
       <div class="line">
-        <IconButton size="s" :label="t('services.explain', { name })" :aria-expanded="isOpen" @press="isOpen = !isOpen">
+        <IconButton size="s" :label="tr`Explain ${name}`" :aria-expanded="isOpen" @press="isOpen = !isOpen">
           <component :is="isOpen ? ChevronDown : ChevronRight" :size="14" aria-hidden="true" />
         </IconButton>
         <span class="mono">{{ name }}</span>
-        <CopyButton bare :text="name" :label="t('services.copy', { name })" />
+        <CopyButton bare :text="name" :label="tr`Copy ${name}`" />
       </div>
     </th>
     <td>
@@ -69,12 +72,12 @@ const metricsOf = ({ role, lag, latencyMs }: Endpoint): string =>
           <Badge v-for="tag of each.tags" :key="tag" outline>{{ tag }}</Badge>
         </div>
         <div v-if="answer.endpoints.length > ADDRESSES_SHOWN_MAX" class="line faint">
-          {{ t('services.more', { n: answer.endpoints.length - ADDRESSES_SHOWN_MAX }) }}
+          {{ tr.context('services')`and ${answer.endpoints.length - ADDRESSES_SHOWN_MAX} more` }}
         </div>
         <div v-if="answer.endpoints.length === 0" class="line">
-          <Badge v-if="answer.isStale" tone="unknown">{{ t('services.unknown') }}</Badge>
+          <Badge v-if="answer.isStale" tone="unknown">{{ tr`Unknown` }}</Badge>
           <Badge v-else :tone="'role' in query && query.role === 'replica' ? 'neutral' : 'lost'">{{
-            t('services.nobody')
+            tr`Nobody`
           }}</Badge>
         </div>
       </template>
@@ -82,8 +85,11 @@ const metricsOf = ({ role, lag, latencyMs }: Endpoint): string =>
     <td>
       <div class="line">
         <template v-if="answer">
-          <Badge v-if="answer.isStale && answer.endpoints.length > 0" tone="risk">{{ t('services.stale') }}</Badge>
-          <span>{{ formatMessage(answer.reason) }} {{ answer.via ? t('services.via', { via: answer.via }) : '' }}</span>
+          <Badge v-if="answer.isStale && answer.endpoints.length > 0" tone="risk">{{ tr`Stale` }}</Badge>
+          <span
+            >{{ formatMessage(answer.reason) }}
+            {{ answer.via ? tr`Addresses are as seen from ${answer.via}.` : '' }}</span
+          >
         </template>
         <span v-else-if="failure">{{ failure.text }} {{ failure.hint }}</span>
       </div>
@@ -97,14 +103,12 @@ const metricsOf = ({ role, lag, latencyMs }: Endpoint): string =>
   <tr v-for="each of isOpen ? members : []" :key="each.id" class="member">
     <th scope="row">
       <div class="line">
-        <Badge :tone="'role' in each ? 'ok' : 'neutral'">{{
-          t('role' in each ? 'services.included' : 'services.excluded')
-        }}</Badge>
+        <Badge :tone="'role' in each ? 'ok' : 'neutral'">{{ 'role' in each ? tr`Included` : tr`Excluded` }}</Badge>
         <span v-if="each.name !== each.address">{{ each.name }}</span>
       </div>
     </th>
     <td>
-      <div class="line mono">{{ each.address ?? t('services.unknown') }}</div>
+      <div class="line mono">{{ each.address ?? tr`Unknown` }}</div>
     </td>
     <td>
       <div class="line">
@@ -113,7 +117,7 @@ const metricsOf = ({ role, lag, latencyMs }: Endpoint): string =>
           <span v-if="'role' in each" class="faint tabular">{{ metricsOf(each) }}</span></span
         >
         <Button v-if="canDeregister" class="end" size="s" variant="quiet" @press="emit('deregister', each.id)">
-          {{ t('services.deregister.action') }}
+          {{ tr`Deregister` }}
         </Button>
       </div>
     </td>

@@ -1,15 +1,14 @@
 <script setup lang="ts">
 /** The latest moves of names up to the time bar's moment. Each leads to its own time. */
-import { useI18n } from 'vue-i18n'
 import { MOVE_EVENT } from '#contract/discovery'
 import { useConsole, useFormat, useMessageFormatter, useTime } from '../../composables'
 import { Button, Panel } from '../../ui'
+import { tr } from '../../ui/i18n'
 import { useTimedQuery } from './useTimedQuery'
 
 const MOVES_MAX = 20
 
 const props = defineProps<{ text: string }>()
-const { t } = useI18n()
 const [client, time, format, formatMessage] = [useConsole(), useTime(), useFormat(), useMessageFormatter()]
 const { result } = useTimedQuery(
   ({ atMs = null }, signal) => {
@@ -29,11 +28,15 @@ const { result } = useTimedQuery(
 </script>
 
 <template>
-  <Panel v-if="result?.ok" :heading="t('services.moves.title')">
-    <p v-if="result.value.events.length === 0" class="faint">{{ t('services.moves.none') }}</p>
+  <Panel v-if="result?.ok" :heading="tr`Moves`">
+    <p v-if="result.value.events.length === 0" class="faint">
+      {{
+        tr`No name has changed its target. Changes are recorded while a cluster’s names are published, routed or watched.`
+      }}
+    </p>
     <ol v-else>
       <li v-for="{ id, atMs, sentence } of result.value.events" :key="id">
-        <Button class="tabular" size="s" variant="quiet" :title="t('services.moves.go')" @press="time.goTo(atMs)">{{
+        <Button class="tabular" size="s" variant="quiet" :title="tr`Go to this time`" @press="time.goTo(atMs)">{{
           format.when(atMs)
         }}</Button>
         <span>{{ formatMessage(sentence) }}</span>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The names of one cluster or service. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import { DNS_ZONE, type DiscoveryName, type Query } from '#contract/discovery'
 import type { ResourceItem } from '#contract/resources'
@@ -9,11 +8,11 @@ import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
 import { TextInput } from '../../ui'
 import DisabledBadge from '../../components/editing/DisabledBadge.vue'
 import ResourceActions from '../../components/editing/ResourceActions.vue'
+import { tr } from '../../ui/i18n'
 import AnswerRows from './AnswerRows.vue'
 
 const props = defineProps<{ subject: DiscoveryName; service?: ResourceItem; canChange: boolean }>()
 const emit = defineEmits<{ deregister: [address: string]; changed: [] }>()
-const { t } = useI18n()
 const typedGroup = ref('')
 const rows = computed((): readonly { readonly name: string; readonly query: Query }[] => {
   const { label, clusterId, needsGroup } = props.subject
@@ -37,14 +36,16 @@ const rows = computed((): readonly { readonly name: string; readonly query: Quer
             {{ subject.name }}
           </RouterLink>
           <span v-else>{{ subject.name }}</span>
-          <span class="faint">{{ t(subject.clusterId ? 'services.cluster' : 'services.service') }}</span>
+          <span class="faint">{{ subject.clusterId ? tr`Cluster` : tr`Service` }}</span>
           <DisabledBadge v-if="service?.enabled === false" />
           <DeclaredBadge v-if="service?.isDeclared" />
           <span v-else-if="service && canChange" class="tools"
             ><ResourceActions
               kind="service"
               :entry="service"
-              :removal="t('services.removal')"
+              :removal="
+                tr`All instances of the service will be deregistered. Its name and routes will then have no targets.`
+              "
               @changed="emit('changed')"
           /></span>
           <TextInput
@@ -53,8 +54,8 @@ const rows = computed((): readonly { readonly name: string; readonly query: Quer
             class="group"
             type="search"
             :maxlength="1024"
-            :label="t('services.groupOf', { name: subject.name })"
-            :placeholder="t('services.group')"
+            :label="tr.context('services')`Group of ${subject.name}`"
+            :placeholder="tr`Group name`"
           />
         </div>
       </th>

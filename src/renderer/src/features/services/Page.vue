@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Where each name points and why, now or at the time bar's moment. */
 import { computed, ref, shallowRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Plus } from 'lucide-vue-next'
 import { PUBLISHERS, type DiscoveryName } from '#contract/discovery'
 import type { ResourceItem } from '#contract/resources'
@@ -18,6 +17,8 @@ import {
   Panel,
   TextInput,
 } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { SERVICE_COLUMN_LABELS, SERVICE_PUBLISHER_LABELS } from './labels'
 import MeshPanel from './mesh/MeshPanel.vue'
 import MovesPanel from './MovesPanel.vue'
 import NameGroup from './NameGroup.vue'
@@ -30,7 +31,6 @@ import { useTimedQuery } from './useTimedQuery'
 /** Each name that is shown is queried every second. */
 const PAGE_SIZE = 20
 
-const { t } = useI18n()
 const client = useConsole()
 const access = useAccess()
 const time = useTime()
@@ -83,7 +83,7 @@ const askToDeregister = ({ label }: DiscoveryName, address: string): void =>
 async function deregister(instance: { readonly name: string; readonly address: string }): Promise<void> {
   removed.value = null
   const result = await client.call('services.deregister', instance)
-  if (!result.ok) toasts.fail(t('services.deregister.action'), result.error)
+  if (!result.ok) toasts.fail(tr`Deregister`, result.error)
   await refresh()
 }
 </script>
@@ -91,45 +91,54 @@ async function deregister(instance: { readonly name: string; readonly address: s
 <template>
   <div class="page">
     <header class="head">
-      <h1>{{ t('services.title') }}</h1>
+      <h1>{{ tr`Services` }}</h1>
       <TextInput
         v-if="showsNames"
         v-model="filter"
         class="filter"
         type="search"
         :maxlength="200"
-        :label="t('services.filter')"
-        :placeholder="t('services.filter')"
+        :label="tr`Filter names`"
+        :placeholder="tr`Filter names`"
         @keydown.esc="filter = ''"
       />
       <template v-if="canChange">
-        <Button :disabled="status === null" @press="dialog = 'publishing'">{{ t('services.publishing.open') }}</Button>
+        <Button :disabled="status === null" @press="dialog = 'publishing'">{{ tr`Publishing…` }}</Button>
         <Button @press="dialog = 'register'">
-          <template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('services.register.title') }}
+          <template #icon><Plus :size="14" aria-hidden="true" /></template>{{ tr`Register an instance` }}
         </Button>
       </template>
     </header>
     <RoutesPanel :at-ms="time.viewMs" />
     <dl v-if="status && showsNames" class="publishers">
       <div v-for="each of PUBLISHERS" :key="each">
-        <dt class="faint">{{ t(`services.publishers.${each}`) }}</dt>
-        <dd :class="{ mono: status[each] }">{{ addressOf(status, each) ?? t('services.off') }}</dd>
+        <dt class="faint">{{ labelIn(SERVICE_PUBLISHER_LABELS, each) }}</dt>
+        <dd :class="{ mono: status[each] }">{{ addressOf(status, each) ?? tr`Off` }}</dd>
         <dd v-if="status.errors[each]">
-          <Badge tone="lost" :title="status.errors[each]">{{ t('services.failing') }}</Badge>
+          <Badge tone="lost" :title="status.errors[each]">{{ tr`Not working` }}</Badge>
         </dd>
       </div>
     </dl>
     <LoadingState v-if="names === null" />
     <FailureNotice v-else-if="!names.ok" :words="formatFailure(names.error)" />
     <template v-else-if="showsNames">
-      <EmptyState v-if="names.value.length === 0" :title="t('services.none')" :text="t('services.noneHint')" />
-      <EmptyState v-else-if="matching.length === 0" :title="t('services.noMatch')" />
-      <Panel v-else flush :heading="t('services.names')" :note="t('services.advice')">
+      <EmptyState
+        v-if="names.value.length === 0"
+        :title="tr`No names yet`"
+        :text="tr`Every cluster gets names for its primary and replicas. You can also register your own services.`"
+      />
+      <EmptyState v-else-if="matching.length === 0" :title="tr`No name matches`" />
+      <Panel
+        v-else
+        flush
+        :heading="tr`Names`"
+        :note="tr`Name resolution is not fencing: it cannot stop a deposed primary from accepting writes.`"
+      >
         <table>
           <thead>
             <tr>
               <th v-for="column of ['name', 'target', 'why']" :key="column" scope="col" :class="column">
-                {{ t(`services.columns.${column}`) }}
+                {{ labelIn(SERVICE_COLUMN_LABELS, column) }}
               </th>
             </tr>
           </thead>
@@ -144,21 +153,21 @@ async function deregister(instance: { readonly name: string; readonly address: s
           />
         </table>
         <Button v-if="matching.length > shownMax" class="more" variant="quiet" @press="shownMax += PAGE_SIZE">
-          {{ t('services.showMore', { n: matching.length - shownMax }) }}
+          {{ tr`Show more (${matching.length - shownMax})` }}
         </Button>
       </Panel>
     </template>
     <MeshPanel :shows-unused="showsAll" :at-ms="time.viewMs" />
     <MovesPanel v-if="showsNames" :text="text" />
-    <Checkbox v-model="showsAll" :label="t('services.showAll')" />
+    <Checkbox v-model="showsAll" :label="tr`Show unused sections: names, mesh and moves`" />
     <RegisterDialog v-if="dialog === 'register'" @close="closeDialog" />
     <PublishingDialog v-if="dialog === 'publishing' && status" :status="status" @close="closeDialog" />
     <ConfirmDialog
       v-if="removed"
       :open="true"
-      :title="t('services.deregister.title', removed)"
-      :description="t('services.deregister.text')"
-      :confirm="t('services.deregister.action')"
+      :title="tr`Deregister ${removed.name} at ${removed.address}?`"
+      :description="tr`Names and routes will no longer point to this instance.`"
+      :confirm="tr`Deregister`"
       @confirm="removed && deregister(removed)"
       @cancel="removed = null"
     />

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Turns DNS, the HTTP checks and the publication to Consul on and off. An empty field means off. */
 import { reactive } from 'vue'
-import { useI18n } from 'vue-i18n'
 import {
   CONSUL_NODE,
   parseListenAddress,
@@ -14,11 +13,12 @@ import { ok } from '#core/base'
 import FormDialog from '../../components/editing/FormDialog.vue'
 import { useConsole } from '../../composables'
 import { Field, TextInput } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { SERVICE_PUBLISHER_LABELS, servicePublishingLabels } from './labels'
 import { addressOf } from './publishing'
 
 const props = defineProps<{ status: DiscoveryStatus }>()
 const emit = defineEmits<{ close: [] }>()
-const { t } = useI18n()
 const client = useConsole()
 const before = {
   dns: addressOf(props.status, 'dns') ?? '',
@@ -48,23 +48,29 @@ function send() {
 
 <template>
   <FormDialog
-    :title="t('services.publishing.title')"
-    :description="t('services.publishing.text')"
-    :action="t('services.publishing.save')"
+    :title="tr`Publish the names`"
+    :description="
+      tr`Leave a field empty to turn that feature off. DNS and the HTTP checks respond without authentication.`
+    "
+    :action="tr`Save`"
     :send="send"
     @close="emit('close')"
   >
     <Field
       v-for="(example, key) of EXAMPLES"
       :key="key"
-      :label="t(`services.publishers.${key}`)"
-      :hint="isDeclared(key) ? t('services.publishing.declared') : t(`services.publishing.${key}`, { example })"
+      :label="labelIn(SERVICE_PUBLISHER_LABELS, key)"
+      :hint="
+        isDeclared(key)
+          ? tr`Set by the configuration file or a server flag.`
+          : labelIn(servicePublishingLabels(example), key)
+      "
     >
-      <TextInput v-model="form[key]" mono :placeholder="t('services.off')" :disabled="isDeclared(key)" />
+      <TextInput v-model="form[key]" mono :placeholder="tr`Off`" :disabled="isDeclared(key)" />
     </Field>
     <template v-if="form.consul.trim() !== '' && !isDeclared('consul')">
-      <Field :label="t('services.publishing.node')"><TextInput v-model="form.node" mono /></Field>
-      <Field :label="t('services.publishing.token')" :hint="t('services.publishing.tokenHint')">
+      <Field :label="tr`External node in Consul`"><TextInput v-model="form.node" mono /></Field>
+      <Field :label="tr`ACL token`" :hint="tr`Enter the token again whenever you change the address or the node.`">
         <TextInput v-model="form.token" type="password" />
       </Field>
     </template>

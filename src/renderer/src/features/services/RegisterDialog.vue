@@ -1,22 +1,22 @@
 <script setup lang="ts">
 /** Registers an instance of a service. */
 import { computed, reactive, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { CHECK_DEFAULTS, parseInstance, type InstanceDraft } from '#contract/discovery'
 import { splitAddresses } from '#core/base'
 import FormDialog from '../../components/editing/FormDialog.vue'
 import { useConsole } from '../../composables'
 import { Field, NumberInput, Segmented, TextInput } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { REGISTER_KIND_LABELS } from './labels'
 
 const KINDS = ['tcp', 'http', 'ttl', 'none'] as const
 const SECONDS = { min: 1, max: 3_600 }
 const COUNT = { min: 1, max: 100 }
 
 const emit = defineEmits<{ close: [] }>()
-const { t } = useI18n()
 const client = useConsole()
 const kind = ref<(typeof KINDS)[number]>('tcp')
-const kinds = computed(() => KINDS.map((value) => ({ value, text: t(`services.register.kinds.${value}`) })))
+const kinds = computed(() => KINDS.map((value) => ({ value, text: labelIn(REGISTER_KIND_LABELS, value) })))
 const form = reactive({ name: '', address: '', tags: '', url: '', ttl: 30 })
 const { intervalMs, timeoutMs, rise, fall } = CHECK_DEFAULTS
 const timing = reactive<Record<'interval' | 'timeout' | 'rise' | 'fall', number>>({
@@ -48,33 +48,47 @@ function send() {
 
 <template>
   <FormDialog
-    :title="t('services.register.title')"
-    :description="t('services.register.text')"
-    :action="t('services.register.save')"
+    :title="tr`Register an instance`"
+    :description="
+      tr`A service’s healthy instances can be looked up by name and used as route targets, like the members of a cluster.`
+    "
+    :action="tr`Register`"
     :send="send"
     @close="emit('close')"
   >
     <div class="q-columns">
-      <Field :label="t('services.register.name')" :hint="t('services.register.nameHint')" required>
+      <Field :label="tr`Service`" :hint="tr`Letters a-z, digits and hyphens`" required>
         <TextInput v-model="form.name" mono placeholder="web" />
       </Field>
-      <Field :label="t('services.register.address')" :hint="t('services.register.addressHint')" required>
+      <Field :label="tr`Address`" :hint="tr`The address that clients connect to`" required>
         <TextInput v-model="form.address" mono placeholder="127.0.0.1:8081" />
       </Field>
     </div>
-    <Field :label="t('services.register.tags')"><TextInput v-model="form.tags" mono placeholder="v2" /></Field>
-    <Segmented v-model="kind" :label="t('services.register.check')" :options="kinds" />
-    <Field v-if="kind === 'http'" :label="t('services.register.url')" :hint="t('services.register.urlHint')">
+    <Field :label="tr`Tags`"><TextInput v-model="form.tags" mono placeholder="v2" /></Field>
+    <Segmented v-model="kind" :label="tr`Check`" :options="kinds" />
+    <Field
+      v-if="kind === 'http'"
+      :label="tr`Health check URL`"
+      :hint="tr`The check passes if the HTTP status is from 200 to 299.`"
+    >
       <TextInput v-model="form.url" mono :placeholder="defaultUrl" />
     </Field>
-    <Field v-if="kind === 'ttl'" :label="t('services.register.ttl')" :hint="t('services.register.ttlHint')">
+    <Field
+      v-if="kind === 'ttl'"
+      :label="tr`TTL in seconds`"
+      :hint="tr`The maximum time between the instance’s heartbeats.`"
+    >
       <NumberInput v-model="form.ttl" v-bind="SECONDS" />
     </Field>
     <div v-if="kind === 'tcp' || kind === 'http'" class="q-columns">
-      <Field :label="t('services.register.interval')"><NumberInput v-model="timing.interval" v-bind="SECONDS" /></Field>
-      <Field :label="t('services.register.timeout')"><NumberInput v-model="timing.timeout" v-bind="SECONDS" /></Field>
-      <Field :label="t('services.register.rise')"><NumberInput v-model="timing.rise" v-bind="COUNT" /></Field>
-      <Field :label="t('services.register.fall')"><NumberInput v-model="timing.fall" v-bind="COUNT" /></Field>
+      <Field :label="tr`Interval in seconds`"><NumberInput v-model="timing.interval" v-bind="SECONDS" /></Field>
+      <Field :label="tr`Timeout in seconds`"><NumberInput v-model="timing.timeout" v-bind="SECONDS" /></Field>
+      <Field :label="tr.context('services')`Successes until healthy`"
+        ><NumberInput v-model="timing.rise" v-bind="COUNT"
+      /></Field>
+      <Field :label="tr.context('services')`Failures until unhealthy`"
+        ><NumberInput v-model="timing.fall" v-bind="COUNT"
+      /></Field>
     </div>
   </FormDialog>
 </template>

@@ -1,11 +1,10 @@
 <script setup lang="ts">
 /** Names the configuration file, and exports one. */
-import { useI18n } from 'vue-i18n'
 import { saveFile } from '../../bridge/desktop'
 import { useConsole, useFailureFormatter, useRequest, useSystem } from '../../composables'
 import { Button, FailureNotice, Panel } from '../../ui'
+import { tr } from '../../ui/i18n'
 
-const { t } = useI18n()
 const client = useConsole()
 const system = useSystem()
 const formatFailure = useFailureFormatter()
@@ -16,12 +15,20 @@ const { run, busy, failure } = useRequest(async () => {
 </script>
 
 <template>
-  <Panel :heading="t('config.title')">
+  <Panel :heading="tr`Configuration file`">
     <div class="config">
-      <p v-if="system.status?.configFile">{{ t('config.inUse', { file: system.status.configFile }) }}</p>
-      <p class="faint">{{ t('config.hint') }}</p>
-      <Button :busy="busy" @press="run()">{{ t('config.export') }}</Button>
-      <FailureNotice v-if="failure" :title="t('config.failed')" :words="formatFailure(failure)" />
+      <p v-if="system.status?.configFile">{{ tr`This server is using ${system.status.configFile}.` }}</p>
+      <p class="faint">
+        {{
+          tr`Saves the attached clusters, rules and receivers as a file for quorate serve --config. Secrets are left out.`
+        }}
+      </p>
+      <Button :busy="busy" @press="run()">{{ tr`Export…` }}</Button>
+      <FailureNotice
+        v-if="failure"
+        :title="tr`The configuration could not be exported`"
+        :words="formatFailure(failure)"
+      />
     </div>
   </Panel>
 </template>

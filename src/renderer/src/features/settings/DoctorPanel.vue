@@ -1,13 +1,12 @@
 <script setup lang="ts">
 /** The check of the installation, as `quorate doctor`. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isProblem, worstFirst } from '#contract/doctor'
 import { useConsole, useFailureFormatter, useMessageFormatter, useRequest } from '../../composables'
 import { Button, FailureNotice, Notice, Panel } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const SEVERITIES = { critical: 'critical', warning: 'warning', unknown: 'info', ok: 'info' } as const
-const { t } = useI18n()
 const client = useConsole()
 const formatFailure = useFailureFormatter()
 const formatMessage = useMessageFormatter()
@@ -19,13 +18,17 @@ const problems = computed(() => findings.value.filter(isProblem).length)
 </script>
 
 <template>
-  <Panel :heading="t('checkup.title')">
+  <Panel :heading="tr`Installation check`">
     <div class="doctor">
-      <p class="faint">{{ t('checkup.hint') }}</p>
-      <div><Button :busy="busy" @press="run()">{{ t('checkup.run') }}</Button></div>
-      <FailureNotice v-if="failure" :title="t('checkup.failed')" :words="formatFailure(failure)" />
+      <p class="faint">
+        {{
+          tr`Checks the disk, database, clock, certificates, secrets, receivers and logins. Nothing is changed or sent.`
+        }}
+      </p>
+      <div><Button :busy="busy" @press="run()">{{ tr`Check now` }}</Button></div>
+      <FailureNotice v-if="failure" :title="tr`Could not check the installation`" :words="formatFailure(failure)" />
       <template v-else-if="value">
-        <p role="status">{{ t(problems === 0 ? 'checkup.none' : 'checkup.found', { n: problems }) }}</p>
+        <p role="status">{{ problems === 0 ? tr`No fault was found.` : tr`Faults found: ${problems}` }}</p>
         <Notice
           v-for="({ status, subject, sentence, remedy }, index) in open"
           :key="index"
@@ -36,7 +39,7 @@ const problems = computed(() => findings.value.filter(isProblem).length)
           <template v-if="remedy" #detail>{{ formatMessage(remedy) }}</template>
         </Notice>
         <details v-if="passed.length > 0">
-          <summary>{{ t('checkup.passed', { n: passed.length }) }}</summary>
+          <summary>{{ tr`Checks passed: ${passed.length}` }}</summary>
           <p v-for="({ subject, sentence }, index) in passed" :key="index">
             <b>{{ subject }}</b> {{ formatMessage(sentence) }}
           </p>

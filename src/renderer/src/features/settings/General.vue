@@ -1,16 +1,17 @@
 <script setup lang="ts">
 /** The settings of the window, and what there is to know about its console. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useAccess } from '../../composables'
 import { Field, Panel, Segmented, Select, Switch } from '../../ui'
 import BrowserPermission from '../../components/incidents/BrowserPermission.vue'
 import DeclaredNote from '../../components/config/DeclaredNote.vue'
+import { LANGUAGE_LABELS } from '../../composables/labels/languages'
+import { ACCESS_ROLE_LABELS, THEME_LABELS } from '../../composables/labels/settings'
+import { labelIn, tr } from '../../ui/i18n'
 import About from './About.vue'
 import StartAtLogin from './StartAtLogin.vue'
 import { useSettings } from './useSettings'
 
-const { t } = useI18n()
 const { setting, isDeclared } = useSettings()
 const theme = setting('theme')
 const language = setting('language')
@@ -26,46 +27,53 @@ const isLanguageLocked = computed(() => isDeclared('language') && !access.identi
 
 <template>
   <div class="q-page narrow">
-    <Panel v-if="access.identity?.isSignedIn" :heading="t('access.signedIn', { name: access.identity.name })">
+    <Panel v-if="access.identity?.isSignedIn" :heading="tr`Signed in as ${access.identity.name}`">
       <dl class="q-facts">
-        <dt>{{ t('access.role') }}</dt>
-        <dd>{{ t(`access.roles.${access.identity.role}`) }}</dd>
-        <dt>{{ t('access.clusters') }}</dt>
-        <dd>{{ access.identity.clusters?.join(', ') ?? t('access.allClusters') }}</dd>
+        <dt>{{ tr`Role` }}</dt>
+        <dd>{{ labelIn(ACCESS_ROLE_LABELS, access.identity.role) }}</dd>
+        <dt>{{ tr`Clusters` }}</dt>
+        <dd>{{ access.identity.clusters?.join(', ') ?? tr`All clusters` }}</dd>
         <template v-if="access.identity.sites?.length">
-          <dt>{{ t('sites.title') }}</dt>
+          <dt>{{ tr`Sites` }}</dt>
           <dd>{{ access.identity.sites.join(', ') }}</dd>
         </template>
       </dl>
     </Panel>
-    <Panel :heading="t('settings.appearance')">
+    <Panel :heading="tr`Appearance`">
       <div class="q-fields">
         <div class="line">
-          <span class="label">{{ t('settings.theme') }}</span
+          <span class="label">{{ tr`Theme` }}</span
           ><Segmented
             v-model="theme"
-            :label="t('settings.theme')"
-            :options="THEMES.map((value) => ({ value, text: t(`settings.themes.${value}`) }))"
+            :label="tr`Theme`"
+            :options="THEMES.map((value) => ({ value, text: labelIn(THEME_LABELS, value) }))"
           />
         </div>
-        <Field inline :label="t('settings.language')"
+        <Field inline :label="tr`Language`"
           ><Select
             v-model="language"
             :disabled="isLanguageLocked"
             class="select"
-            :options="LANGUAGES.map((value) => ({ value, text: t(`settings.languages.${value}`) }))"
+            :options="LANGUAGES.map((value) => ({ value, text: labelIn(LANGUAGE_LABELS, value) }))"
         /></Field>
         <DeclaredNote v-if="isLanguageLocked" />
       </div>
     </Panel>
-    <Panel :heading="t('settings.behaviour')">
+    <Panel :heading="tr`Behaviour`">
       <div class="q-fields">
-        <Field inline :label="t('settings.notifications')" :hint="t('settings.notificationsHint')"
+        <Field
+          inline
+          :label="tr`Desktop notifications`"
+          :hint="tr`Notifies you when an incident needs attention, and when it is resolved.`"
           ><Switch v-model="notifications" :disabled="!isAdmin"
         /></Field>
         <BrowserPermission />
         <StartAtLogin />
-        <Field v-if="isAdmin" inline :label="t('settings.resume')" :hint="t('settings.resumeHint')"
+        <Field
+          v-if="isAdmin"
+          inline
+          :label="tr`Restart local clusters on launch`"
+          :hint="tr`Clusters that were running when Quorate was closed start again when it launches.`"
           ><Switch v-model="resume"
         /></Field>
       </div>

@@ -1,34 +1,33 @@
 <script setup lang="ts">
 /** The role of this server and of its peers. */
-import { useI18n } from 'vue-i18n'
 import type { HaStatus } from '#contract/ha'
+import { STATUS_ROLE_LABELS } from '../../composables/labels/settings'
 import { Badge, Panel } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { HA_MEANING_LABELS } from './labels'
 
 defineProps<{ status: HaStatus }>()
-const { t } = useI18n()
 const TONES = { active: 'ok', standby: 'neutral', electing: 'unknown', isolated: 'risk' } as const
 </script>
 
 <template>
-  <Panel :heading="t('settings.ha.title')">
+  <Panel :heading="tr`High availability`">
     <div class="content">
-      <p>{{ t(`settings.ha.meanings.${status.role}`) }}</p>
+      <p>{{ labelIn(HA_MEANING_LABELS, status.role) }}</p>
       <ul class="servers">
         <li>
-          <Badge :tone="TONES[status.role]">{{ t(`shell.status.roles.${status.role}`) }}</Badge>
+          <Badge :tone="TONES[status.role]">{{ labelIn(STATUS_ROLE_LABELS, status.role) }}</Badge>
           <span class="mono">{{ status.name }}</span>
-          <span class="faint">{{ t('settings.ha.self') }}</span>
+          <span class="faint">{{ tr`This server` }}</span>
         </li>
         <li v-for="({ name, url, version, isActive }, at) in status.peers ?? []" :key="at">
-          <Badge :tone="isActive ? 'ok' : 'neutral'">{{
-            t(`shell.status.roles.${isActive ? 'active' : 'standby'}`)
-          }}</Badge>
+          <Badge :tone="isActive ? 'ok' : 'neutral'">{{ isActive ? tr.context('shell')`Active` : tr`Standby` }}</Badge>
           <span class="mono">{{ name }}</span>
           <span class="faint">{{ url ? `${url} · ` : '' }}Quorate {{ version }}</span>
         </li>
       </ul>
       <p v-if="!status.peers?.length" class="faint">
-        {{ t(status.peers === null ? 'settings.ha.peersUnknown' : 'settings.ha.noPeers') }}
+        {{ status.peers === null ? tr`The state of the other servers is unknown.` : tr`No other server is running.` }}
       </p>
     </div>
   </Panel>

@@ -1,15 +1,14 @@
 <script setup lang="ts">
 /** The Prometheus scrape endpoint of this console: its port, its token, and a scrape job to copy. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { PORT_MAX, PORT_MIN } from '#contract/fields'
 import { METRICS_HOSTS, METRICS_DEFAULT_PORT, scrapeConfiguration } from '#contract/metrics'
 import type { Settings } from '#contract/system'
 import { useConsole, useFailureFormatter, useRequest, useSystem, useToasts } from '../../composables'
 import { Button, ConfirmDialog, CopyButton, FailureNotice, Field, NumberInput, Panel, Select, Switch } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const HIDDEN_TOKEN = '••••••••'
-const { t } = useI18n()
 const client = useConsole()
 const system = useSystem()
 const toasts = useToasts()
@@ -24,7 +23,7 @@ const isServed = computed(() => system.status?.transport === 'loopback')
 async function set(metrics: Settings['metrics']): Promise<void> {
   const result = await system.change({ metrics })
   if (result.ok) await access.run(false)
-  else toasts.fail(t('settings.saveFailed'), result.error)
+  else toasts.fail(tr`Could not save the setting`, result.error)
 }
 const isOpen = computed({
   get: () => listenerSettings.value !== null,
@@ -52,45 +51,57 @@ async function renew(): Promise<void> {
 </script>
 
 <template>
-  <Panel :heading="t('metrics.title')">
+  <Panel :heading="tr`Metrics for Prometheus`">
     <div class="fields">
-      <Field inline :label="t('metrics.open')" :hint="t(isServed ? 'metrics.openHintServed' : 'metrics.openHint')"
+      <Field
+        inline
+        :label="tr`Open a port for metrics`"
+        :hint="
+          isServed
+            ? tr`Metrics are already served on the same port as this page. Open a separate port if you need one that stays the same across restarts, or that other machines can reach.`
+            : tr`Prometheus can then scrape the state of all clusters. Its token is read-only.`
+        "
         ><Switch v-model="isOpen"
       /></Field>
       <template v-if="listenerSettings">
-        <Field inline :label="t('metrics.port')"
+        <Field inline :label="tr`Port`"
           ><NumberInput v-model="port" ungrouped class="narrow" :min="PORT_MIN" :max="PORT_MAX"
         /></Field>
-        <Field inline :label="t('metrics.host')" :hint="host === METRICS_HOSTS[0] ? '' : t('metrics.hostHint')">
+        <Field
+          inline
+          :label="tr`Reachable from`"
+          :hint="
+            host === METRICS_HOSTS[0]
+              ? ''
+              : tr`The port has no TLS. Anyone who can observe the network can read the token and the metrics.`
+          "
+        >
           <Select
             v-model="host"
             class="narrow"
             :options="
-              METRICS_HOSTS.map((value, at) => ({
-                value,
-                text: t(at === 0 ? 'metrics.thisMachine' : 'metrics.allNetworks'),
-              }))
+              METRICS_HOSTS.map((value, at) => ({ value, text: at === 0 ? tr`This machine` : tr`All networks` }))
             "
           />
         </Field>
       </template>
-      <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('metrics.failed')" />
+      <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="tr`Could not open the metrics port`" />
       <template v-if="address">
         <pre class="mono">{{ scrapeConfiguration(address, HIDDEN_TOKEN, page) }}</pre>
         <div class="q-row">
           <CopyButton
             :text="scrapeConfiguration(address, access.value.value?.token ?? '', page)"
-            :label="t('metrics.copy')"
+            :label="tr`Copy with the token`"
           />
-          <Button size="s" @press="isRenewing = true">{{ t('metrics.renew') }}</Button>
+          <Button size="s" @press="isRenewing = true">{{ tr`Rotate the token` }}</Button>
         </div>
       </template>
     </div>
     <ConfirmDialog
       v-model:open="isRenewing"
-      :title="t('metrics.renewTitle')"
-      :description="t('metrics.renewText')"
-      :confirm="t('metrics.renew')"
+      :title="tr`Rotate the metrics token?`"
+      :description="tr`The old token will stop working immediately. Update Prometheus with the new one.`"
+      :confirm="tr`Rotate the token`"
       :busy="access.busy.value"
       @confirm="renew"
     />

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Lists the servers whose clusters this console shows, with the state of each connection. */
 import { computed, reactive, shallowRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { Site } from '#contract/sites'
 import { failureText, useConsole, useFormat, useRequest, useSites, useToasts } from '../../composables'
 import { useSiteFailure } from '../../composables/sites/useSiteFailure'
@@ -10,9 +9,10 @@ import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
 import AddButton from '../../components/editing/AddButton.vue'
 import DisabledBadge from '../../components/editing/DisabledBadge.vue'
 import ResourceActions from '../../components/editing/ResourceActions.vue'
+import { SITE_ROLE_LABELS, SITE_STATE_LABELS } from '../../composables/labels/settings'
+import { labelIn, tr } from '../../ui/i18n'
 import SiteForm from './SiteForm.vue'
 
-const { t } = useI18n()
 const client = useConsole()
 const sites = useSites()
 const format = useFormat()
@@ -31,20 +31,18 @@ const declared = computed(() => (entries.value ?? []).flatMap(({ name, isDeclare
 const detailsOf = ({ url, via, clusters, server, lastSeenAtMs, isTokenSaved }: Site): string =>
   [
     url,
-    via !== null && t('sites.through', { via }),
-    t('sites.clusters', { n: clusters }, clusters),
-    server && t('sites.identity', { user: server.user, role: t(`sites.roles.${server.role}`) }),
+    via !== null && tr`through ${via}`,
+    clusters === 1 ? tr`1 cluster` : tr`${clusters} clusters`,
+    server && tr`${server.user} (${labelIn(SITE_ROLE_LABELS, server.role)})`,
     server && `Quorate ${server.version}`,
     server?.keyExchange &&
-      (typeof server.keyExchange === 'string'
-        ? t('sites.keyExchange', { group: server.keyExchange })
-        : t('sites.keyExchangeUnknown')),
+      (typeof server.keyExchange === 'string' ? tr`key exchange ${server.keyExchange}` : tr`key exchange unknown`),
     server?.clockAheadMs &&
-      t(server.clockAheadMs > 0 ? 'sites.clockAhead' : 'sites.clockBehind', {
-        span: format.value.duration(Math.abs(server.clockAheadMs)),
-      }),
-    lastSeenAtMs !== null && t('sites.lastSeen', { when: format.value.when(lastSeenAtMs) }),
-    !isTokenSaved && t('sites.tokenNotSaved'),
+      (server.clockAheadMs > 0
+        ? tr`its clock is ${format.value.duration(Math.abs(server.clockAheadMs))} ahead`
+        : tr`its clock is ${format.value.duration(Math.abs(server.clockAheadMs))} behind`),
+    lastSeenAtMs !== null && tr`last seen ${format.value.when(lastSeenAtMs)}`,
+    !isTokenSaved && tr`the token is not saved`,
   ]
     .filter(Boolean)
     .join(' · ')
@@ -54,43 +52,49 @@ async function retry(name: string): Promise<void> {
   busy.add(name)
   const result = await client.call('sites.retry', { name })
   busy.delete(name)
-  if (!result.ok) toasts.fail(`${t('sites.retry')}: ${name}`, result.error)
+  if (!result.ok) toasts.fail(`${tr`Retry now`}: ${name}`, result.error)
 }
 </script>
 
 <template>
   <div class="q-page narrow">
-    <Panel :heading="t('sites.title')">
+    <Panel :heading="tr`Sites`">
       <template #tools
-        ><AddButton v-slot="{ close }" :text="t('sites.add')"><SiteForm @close="close" /></AddButton
+        ><AddButton v-slot="{ close }" :text="tr`Add site`"><SiteForm @close="close" /></AddButton
       ></template>
-      <p v-if="sites.list.length === 0" class="faint">{{ t('sites.about') }}</p>
+      <p v-if="sites.list.length === 0" class="faint">
+        {{
+          tr`A site is a server that runs quorate serve beside its clusters. Those clusters appear here alongside your own.`
+        }}
+      </p>
       <ul v-else>
         <li v-for="site of sites.list" :key="site.name">
           <div class="q-row">
             <b>{{ site.name }}</b>
             <DisabledBadge v-if="site.state === 'disabled'" role="status" />
             <Badge v-else role="status" :tone="site.server ? 'ok' : site.failure ? 'risk' : 'unknown'">{{
-              t(`sites.states.${site.state}`)
+              labelIn(SITE_STATE_LABELS, site.state)
             }}</Badge>
             <span class="q-grow" />
             <Button
               v-if="site.failure"
               size="s"
               :busy="busy.has(site.name)"
-              :aria-label="`${t('sites.retry')}: ${site.name}`"
+              :aria-label="`${tr`Retry now`}: ${site.name}`"
               @press="retry(site.name)"
-              >{{ t('sites.retry') }}</Button
+              >{{ tr`Retry now` }}</Button
             >
             <DeclaredBadge v-if="declared.includes(site.name)" />
             <template v-else>
-              <Button size="s" :aria-label="`${t('sites.replaceToken')}: ${site.name}`" @press="renewed = site">{{
-                t('sites.replaceToken')
+              <Button size="s" :aria-label="`${tr`Replace token`}: ${site.name}`" @press="renewed = site">{{
+                tr`Replace token`
               }}</Button>
               <ResourceActions
                 kind="site"
                 :entry="{ name: site.name, enabled: site.state !== 'disabled' }"
-                :removal="t('sites.removeText')"
+                :removal="
+                  tr`The site’s clusters will disappear from this app, and the token will be forgotten. The server is not affected.`
+                "
               />
             </template>
           </div>

@@ -1,11 +1,10 @@
 <script setup lang="ts">
 /** Shown only in the desktop app, where the system holds the setting. */
 import { ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { desktopApi } from '../../bridge'
 import { Field, Switch } from '../../ui'
+import { tr } from '../../ui/i18n'
 
-const { t } = useI18n()
 const isOn = ref<boolean | null>(null)
 
 async function update(wanted?: boolean): Promise<void> {
@@ -16,7 +15,12 @@ void update()
 </script>
 
 <template>
-  <Field v-if="isOn !== null" inline :label="t('settings.startAtLogin')" :hint="t('settings.startAtLoginHint')">
+  <Field
+    v-if="isOn !== null"
+    inline
+    :label="tr`Start at login`"
+    :hint="tr`Quorate starts in the tray, and monitors without a window.`"
+  >
     <Switch :model-value="isOn" @update:model-value="update" />
   </Field>
 </template>

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** History, metrics, the configuration file, and updates. */
-import { useI18n } from 'vue-i18n'
 import { NODE_FILE, UPDATES_URL } from '#contract/system'
 import { useAccess } from '../../composables'
 import { Panel } from '../../ui'
+import { tr } from '../../ui/i18n'
 import ConfigPanel from './ConfigPanel.vue'
 import DoctorPanel from './DoctorPanel.vue'
 import History from './History.vue'
@@ -11,7 +11,6 @@ import MetricsPanel from './MetricsPanel.vue'
 import TextSetting from './TextSetting.vue'
 import { useSettings } from './useSettings'
 
-const { t } = useI18n()
 const { setting } = useSettings()
 const updatesUrl = setting('updatesUrl')
 const nodeFile = setting('nodeFile')
@@ -24,21 +23,25 @@ const access = useAccess()
     <History />
     <MetricsPanel />
     <ConfigPanel />
-    <Panel :heading="t('settings.sources')">
+    <Panel :heading="tr`Updates and downloads`">
       <div class="q-fields">
         <TextSetting
           v-model="updatesUrl"
-          :label="t('settings.updatesUrl.label')"
-          :hint="t('settings.updatesUrl.hint')"
-          :rule="t('settings.updatesUrl.rule')"
+          :label="tr`Check for updates`"
+          :hint="
+            tr`Quorate checks this https URL once a day and shows a link to any update, but installs nothing. Leave empty to disable the check.`
+          "
+          :rule="tr`Enter a URL that starts with https://.`"
           :pattern="UPDATES_URL"
         />
         <TextSetting
           v-if="!access.identity?.isSignedIn"
           v-model="nodeFile"
-          :label="t('settings.nodeFile.label')"
-          :hint="t('settings.nodeFile.hint')"
-          :rule="t('settings.nodeFile.rule')"
+          :label="tr`Node.js for hosts without it`"
+          :hint="
+            tr`Path to a Node.js binary or archive on this computer. If empty, Node.js is downloaded when a host needs it.`
+          "
+          :rule="tr`Enter the absolute path of the file.`"
           :pattern="NODE_FILE"
         />
       </div>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Lists, creates and revokes access tokens. */
 import { computed, ref, shallowRef, useTemplateRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isGranted, TOKEN_ROLES, USER_NAME, type NewToken, type TokenRole, type TokenInfo } from '#contract/access'
 import { fullNameOf } from '#contract/sites'
 import { isSameName } from '#core/base'
@@ -30,11 +29,12 @@ import {
 import AddButton from '../../components/editing/AddButton.vue'
 import DisabledBadge from '../../components/editing/DisabledBadge.vue'
 import ResourceActions from '../../components/editing/ResourceActions.vue'
+import { ACCESS_ROLE_LABELS } from '../../composables/labels/settings'
+import { labelIn, locale, tr } from '../../ui/i18n'
 
 const DAY_MS = 86_400_000
 /** In days. 0: until it is revoked. */
 const VALIDITIES = ['1', '7', '30', '90', '365', '0'] as const
-const { t, locale } = useI18n()
 const client = useConsole()
 const clusters = useClusters()
 const sites = useSites()
@@ -45,12 +45,10 @@ void load()
 function factsOf({ role, clusters: names, sites: granted = [], expiresAtMs }: TokenInfo): string {
   const when = new Date(expiresAtMs ?? 0).toLocaleString(locale.value, { dateStyle: 'medium', timeStyle: 'short' })
   return [
-    t(`access.roles.${role}`),
-    names?.join(', ') ?? t('access.allClusters'),
-    ...(granted.length > 0 ? [t('tokens.sites', { names: granted.join(', ') })] : []),
-    expiresAtMs === null
-      ? t('tokens.untilRevoked')
-      : t(expiresAtMs > Date.now() ? 'tokens.expires' : 'tokens.expired', { when }),
+    labelIn(ACCESS_ROLE_LABELS, role),
+    names?.join(', ') ?? tr`All clusters`,
+    ...(granted.length > 0 ? [tr`Sites: ${granted.join(', ')}`] : []),
+    expiresAtMs === null ? tr`Until revoked` : expiresAtMs > Date.now() ? tr`Expires ${when}` : tr`Expired ${when}`,
   ].join(' · ')
 }
 
@@ -63,16 +61,20 @@ const wasSubmitted = ref(false)
 const namesIn = (text: string): string[] => text.split(/[,，]/).flatMap((each) => each.trim() || [])
 const scopeNames = computed(() => namesIn(scope.value))
 const siteNames = computed(() => namesIn(grants.value))
-const nameError = computed(() => (USER_NAME.test(name.value.trim()) ? null : t('tokens.nameRule')))
+const nameError = computed(() =>
+  USER_NAME.test(name.value.trim())
+    ? null
+    : tr`Use up to 64 letters, digits, dots, hyphens or underscores, or an e-mail address.`,
+)
 const scopeError = computed(() => {
   const unknown = scopeNames.value.find(
     (each) => !clusters.list?.some((cluster) => isSameName(fullNameOf(cluster), each)),
   )
-  return unknown === undefined ? null : t('tokens.unknownCluster', { name: unknown })
+  return unknown === undefined ? null : tr`No cluster is named ${unknown}.`
 })
 const sitesError = computed(() => {
   const unknown = siteNames.value.find((each) => !sites.list.some((site) => isGranted([each], site.name)))
-  return unknown === undefined ? null : t('tokens.unknownSite', { name: unknown })
+  return unknown === undefined ? null : tr`No site is named ${unknown}.`
 })
 const creation = useRequest((_signal, wanted: NewToken) => client.call('tokens.create', wanted))
 const created = creation.value
@@ -107,36 +109,38 @@ async function revoke(id: string): Promise<void> {
 </script>
 
 <template>
-  <Panel :heading="t('tokens.title')" :note="t('tokens.note')">
+  <Panel :heading="tr`Access tokens`" :note="tr`People and programs use tokens to sign in to a server`">
     <template #tools
-      ><AddButton v-slot="{ close }" :text="t('tokens.add')">
-        <FormDialog :title="t('tokens.add')" :action="t('tokens.create')" :send="create" @close="close">
-          <Field :label="t('access.name')" :error="wasSubmitted ? nameError : null"><TextInput v-model="name" /></Field>
-          <Field :label="t('access.role')"
+      ><AddButton v-slot="{ close }" :text="tr`Add token`">
+        <FormDialog :title="tr`Add token`" :action="tr`Create token`" :send="create" @close="close">
+          <Field :label="tr`Name`" :error="wasSubmitted ? nameError : null"><TextInput v-model="name" /></Field>
+          <Field :label="tr`Role`"
             ><Select
               v-model="role"
-              :options="TOKEN_ROLES.map((value) => ({ value, text: t(`access.roles.${value}`) }))"
+              :options="TOKEN_ROLES.map((value) => ({ value, text: labelIn(ACCESS_ROLE_LABELS, value) }))"
           /></Field>
           <Field
-            :label="t('access.clusters')"
-            :hint="t('tokens.clustersHint')"
+            :label="tr`Clusters`"
+            :hint="tr`Names, separated by commas. Leave empty for all clusters.`"
             :error="wasSubmitted ? scopeError : null"
             ><TextInput v-model="scope"
           /></Field>
           <Field
             v-if="sites.list.length > 0"
-            :label="t('sites.title')"
-            :hint="t('tokens.sitesHint')"
+            :label="tr`Sites`"
+            :hint="
+              tr`Names, separated by commas, or * for all. Leave empty for none. If the token is limited to specific clusters, list the sites’ clusters as SITE/NAME.`
+            "
             :error="wasSubmitted ? sitesError : null"
             ><TextInput v-model="grants"
           /></Field>
-          <Field :label="t('tokens.validity')">
+          <Field :label="tr`Valid for`">
             <Select
               v-model="days"
               :options="
                 VALIDITIES.map((value) => ({
                   value,
-                  text: value === '0' ? t('tokens.untilRevoked') : t('tokens.days', { n: value }, Number(value)),
+                  text: value === '0' ? tr`Until revoked` : Number(value) === 1 ? tr`${value} day` : tr`${value} days`,
                 }))
               "
             />
@@ -146,7 +150,7 @@ async function revoke(id: string): Promise<void> {
     <div ref="list" class="tokens" tabindex="-1">
       <FailureNotice v-if="listFailure" :words="formatFailure(listFailure)" />
       <LoadingState v-else-if="all === null" />
-      <p v-else-if="all.length === 0" class="faint">{{ t('tokens.none') }}</p>
+      <p v-else-if="all.length === 0" class="faint">{{ tr`There are no tokens.` }}</p>
       <ul v-else>
         <li v-for="token of all" :key="token.id">
           <div>
@@ -157,23 +161,23 @@ async function revoke(id: string): Promise<void> {
           </div>
           <ResourceActions v-if="!token.isDeclared" kind="token" :entry="token" @changed="load()" />
           <DeclaredBadge v-if="token.isDeclared" />
-          <Button v-else size="s" :aria-label="`${t('tokens.revoke')}: ${token.name}`" @press="revoked = token"
-            >{{ t('tokens.revoke') }}…</Button
+          <Button v-else size="s" :aria-label="`${tr`Revoke`}: ${token.name}`" @press="revoked = token"
+            >{{ tr`Revoke` }}…</Button
           >
         </li>
       </ul>
-      <Notice v-if="created" :title="t('tokens.created', { name: created.name })" dismissible @dismiss="created = null">
-        {{ t('tokens.shownOnce') }}
+      <Notice v-if="created" :title="tr`Token for ${created.name}`" dismissible @dismiss="created = null">
+        {{ tr`Copy the token now. It is shown only once.` }}
         <template #detail><code>{{ created.token }}</code></template>
-        <template #actions><CopyButton :text="created.token" :label="t('tokens.copy')" /></template>
+        <template #actions><CopyButton :text="created.token" :label="tr`Copy token`" /></template>
       </Notice>
     </div>
     <ConfirmDialog
       v-if="revoked"
       :open="true"
-      :title="t('tokens.revokeTitle', { name: revoked.name })"
-      :description="t('tokens.revokeText')"
-      :confirm="t('tokens.revoke')"
+      :title="tr`Revoke the token for ${revoked.name}?`"
+      :description="tr`Sessions that use this token will end immediately.`"
+      :confirm="tr`Revoke`"
       :busy="revocation.busy.value"
       :error="revocation.failure.value && failureTextWithDetail(formatFailure(revocation.failure.value))"
       @update:open="revoked = null"

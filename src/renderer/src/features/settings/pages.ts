@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
@@ -6,10 +7,18 @@ export default {
     ...['recording', 'history'].map((former) => ({ path: `/settings/${former}`, redirect: '/settings/system' })),
   ],
   sectionPages: [
-    { section: 'settings', name: 'settings', path: '', order: 10, component: () => import('./General.vue') },
+    {
+      section: 'settings',
+      name: 'settings',
+      label: t`General`,
+      path: '',
+      order: 10,
+      component: () => import('./General.vue'),
+    },
     {
       section: 'settings',
       name: 'access',
+      label: t`Access`,
       path: 'access',
       order: 30,
       component: () => import('./Access.vue'),
@@ -18,6 +27,7 @@ export default {
     {
       section: 'settings',
       name: 'sites',
+      label: t`Sites`,
       path: 'sites',
       order: 40,
       component: () => import('./Sites.vue'),
@@ -26,6 +36,7 @@ export default {
     {
       section: 'settings',
       name: 'system',
+      label: t.context('navigation')`System`,
       path: 'system',
       order: 50,
       component: () => import('./System.vue'),

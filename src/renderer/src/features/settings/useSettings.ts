@@ -1,14 +1,14 @@
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { Settings } from '#contract/system'
 import { useSystem, useToasts } from '../../composables'
+import { tr } from '../../ui/i18n'
 
 /** Models of the settings, each saved as it changes. */
 export function useSettings() {
-  const [{ t }, system, toasts] = [useI18n(), useSystem(), useToasts()]
+  const [system, toasts] = [useSystem(), useToasts()]
   async function set(part: Partial<Settings>): Promise<void> {
     const result = await system.change(part)
-    if (!result.ok) toasts.fail(t('settings.saveFailed'), result.error)
+    if (!result.ok) toasts.fail(tr`Could not save the setting`, result.error)
   }
   const setting = <Key extends keyof Settings>(key: Key) =>
     computed({

@@ -1,14 +1,13 @@
 <script setup lang="ts">
 /** Shows the impact of a change on the Lab's load clients. Renders nothing if no load ran during the change. */
 import { computed, shallowRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { LoadSample } from '#contract/load'
 import type { Operation } from '#contract/managed-change'
 import { useFormat, useStream } from '../../composables'
+import { tr } from '../../ui/i18n'
 import { clientImpactOf } from './model'
 
 const props = defineProps<{ clusterId: string; operation: Operation }>()
-const { t } = useI18n()
 const format = useFormat()
 const samples = shallowRef<readonly LoadSample[]>([])
 useStream('load.watch', { clusterId: props.clusterId }, (state) => (samples.value = state.samples))
@@ -24,12 +23,12 @@ const span = computed(() => format.value.duration(Math.max(1_000, impact.value?.
   <p v-if="impact">
     {{
       impact.slowestMs === null
-        ? t('shards.moves.feltNothing', { span })
-        : t(
-            'shards.moves.felt',
-            { span, time: format.milliseconds(impact.slowestMs), failed: format.number(impact.failed) },
-            impact.failed,
-          )
+        ? tr`In ${span} of load, no request got a response.`
+        : impact.failed === 0
+          ? tr`In ${span} of load, the slowest request took ${format.milliseconds(impact.slowestMs)}. No write failed.`
+          : impact.failed === 1
+            ? tr`In ${span} of load, the slowest request took ${format.milliseconds(impact.slowestMs)}. ${format.number(impact.failed)} write failed or got no response.`
+            : tr`In ${span} of load, the slowest request took ${format.milliseconds(impact.slowestMs)}. ${format.number(impact.failed)} writes failed or got no response.`
     }}
   </p>
 </template>

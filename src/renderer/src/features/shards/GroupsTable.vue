@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** One row per group and one column per member, with each group's slot count against the load bound. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { EllipsisVertical } from 'lucide-vue-next'
 import { isUnknown } from '#core/observation'
 import {
@@ -14,12 +13,13 @@ import {
 import { useFormat } from '../../composables'
 import MemberMark from '../../components/groups/MemberMark.vue'
 import { DropdownMenu, FormattedNumber } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { groupStateLabels } from './labels'
 import { loadOf } from './model'
 
 const props = defineProps<{ shards: ShardsDerivation; nodes: readonly TopologyNode[]; disabled: boolean }>()
 const highlightedGroup = defineModel<number | null>('lit', { required: true })
 defineEmits<{ choose: [what: string, group: number] }>()
-const { t } = useI18n()
 const format = useFormat()
 /** The configuration group is the last row, and has no slots. */
 const rows = computed((): { standing: ShardGroupStatus; group: (ShardGroup & ReturnType<typeof loadOf>) | null }[] => [
@@ -39,31 +39,28 @@ const scale = computed(
 )
 const share = (slots: number): string => `${(100 * slots) / scale.value}%`
 const entries = computed(() => [
-  { id: 'move', text: t('shards.table.moveHere'), disabled: props.disabled || props.shards.groups.length < 2 },
-  {
-    id: 'remove',
-    text: t('shards.table.remove'),
-    disabled: props.disabled || props.shards.groups.length < 2,
-    danger: true,
-  },
-  { id: 'consensus', text: t('shards.table.consensus'), separatorBefore: true },
+  { id: 'move', text: tr`Move slots here…`, disabled: props.disabled || props.shards.groups.length < 2 },
+  { id: 'remove', text: tr`Remove…`, disabled: props.disabled || props.shards.groups.length < 2, danger: true },
+  { id: 'consensus', text: tr`Show its consensus`, separatorBefore: true },
 ])
 
 function stateOf({ state, leaderId, margin }: ShardGroupStatus, isLeaving = false): string {
-  return t(
-    `shards.table.states.${state === 'empty' && isLeaving ? 'ending' : state}`,
-    { name: leaderId, answering: margin?.answering, voters: margin?.voters },
-    margin?.answering ?? 1,
-  )
+  return state === 'empty' && isLeaving
+    ? tr`being removed`
+    : labelIn(
+        groupStateLabels({
+          name: leaderId ?? '',
+          answering: margin?.answering ?? '',
+          voters: margin?.voters ?? '',
+          count: margin?.answering ?? 1,
+        }),
+        state,
+      )
 }
 function canLoseOf({ state, margin }: ShardGroupStatus): string | null {
   const canLose = margin?.canLose ?? null
   if (margin === null || canLose === null || state === 'starting' || state === 'leaderless') return null
-  return state === 'lost'
-    ? t('shards.table.short', { n: margin.needed - margin.answering })
-    : canLose === 0
-      ? t('groups.none')
-      : String(canLose)
+  return state === 'lost' ? tr`${margin.needed - margin.answering} short` : canLose === 0 ? tr`none` : String(canLose)
 }
 </script>
 
@@ -72,7 +69,7 @@ function canLoseOf({ state, margin }: ShardGroupStatus): string | null {
     <table>
       <thead>
         <tr>
-          <th scope="col" colspan="2">{{ t('shards.table.group') }}</th>
+          <th scope="col" colspan="2">{{ tr`Group` }}</th>
           <th
             v-for="{ id, name, reachability } of nodes"
             :key="id"
@@ -82,12 +79,12 @@ function canLoseOf({ state, margin }: ShardGroupStatus): string | null {
           >
             {{ name }}
           </th>
-          <th scope="col" class="end">{{ t('groups.columns.canLose') }}</th>
-          <th scope="col" class="end">{{ t('shards.table.slots') }}</th>
-          <th scope="col" class="end load">{{ t('shards.table.bound', { n: format.number(shards.bound) }) }}</th>
-          <th scope="col" class="end keys">{{ t('shards.table.keys') }}</th>
-          <th scope="col" class="end size">{{ t('shards.table.size') }}</th>
-          <th scope="col" class="end">{{ t('shards.table.writes') }}</th>
+          <th scope="col" class="end">{{ tr`Tolerates` }}</th>
+          <th scope="col" class="end">{{ tr`Slots` }}</th>
+          <th scope="col" class="end load">{{ tr.context('shards')`at most ${format.number(shards.bound)}` }}</th>
+          <th scope="col" class="end keys">{{ tr.context('shards')`Keys` }}</th>
+          <th scope="col" class="end size">{{ tr`Size` }}</th>
+          <th scope="col" class="end">{{ tr`Writes /s` }}</th>
           <td />
         </tr>
       </thead>
@@ -100,7 +97,7 @@ function canLoseOf({ state, margin }: ShardGroupStatus): string | null {
           @focusin="highlightedGroup = group?.id ?? null"
           @focusout="highlightedGroup = null"
         >
-          <th scope="row">{{ group?.id ?? t('shards.table.configuration') }}</th>
+          <th scope="row">{{ group?.id ?? tr`Config` }}</th>
           <td>{{ stateOf(standing, group?.isLeaving) }}</td>
           <td v-for="{ id } of nodes" :key="id" class="member">
             <template v-for="member of standing.members.filter(({ nodeId }) => nodeId === id)" :key="member.nodeId">
@@ -108,8 +105,8 @@ function canLoseOf({ state, margin }: ShardGroupStatus): string | null {
                 v-if="standing.state === 'empty' || member.role === 'learner'"
                 class="coming"
                 role="img"
-                :title="t(`shards.table.${group ? 'coming' : 'learner'}`)"
-                :aria-label="t(`shards.table.${group ? 'coming' : 'learner'}`)"
+                :title="group ? tr`joining` : tr`learner, non-voting`"
+                :aria-label="group ? tr`joining` : tr`learner, non-voting`"
               />
               <MemberMark v-else :member="member" />
             </template>
@@ -135,13 +132,13 @@ function canLoseOf({ state, margin }: ShardGroupStatus): string | null {
             <td class="menu">
               <DropdownMenu :entries="entries" @choose="$emit('choose', $event, group.id)">
                 <template #trigger
-                  ><button type="button" :aria-label="t('shards.table.actions', { group: group.id })">
+                  ><button type="button" :aria-label="tr`Actions for group ${group.id}`">
                     <EllipsisVertical :size="14" aria-hidden="true" /></button
                 ></template>
               </DropdownMenu>
             </td>
           </template>
-          <td v-else colspan="6" class="faint keeps">{{ t('shards.table.keeps') }}</td>
+          <td v-else colspan="6" class="faint keeps">{{ tr`stores the slot table and locks` }}</td>
         </tr>
       </tbody>
     </table>

@@ -1,15 +1,15 @@
 <script setup lang="ts">
 /** The moves of a plan as one bar: done, in progress, pending, stuck and rolled back. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ShardMove } from '#core/observe'
 import { useFormat } from '../../composables'
+import { labelIn, tr } from '../../ui/i18n'
+import { moveStateLabels } from './labels'
 import { moveSegmentsOf } from './model'
 
 const props = defineProps<{ moves: readonly ShardMove[] }>()
 /** Above this many segments there is no room for labels. */
 const LABELLED_MAX = 5
-const { t } = useI18n()
 const format = useFormat()
 const segments = computed(() => moveSegmentsOf(props.moves))
 </script>
@@ -24,8 +24,8 @@ const segments = computed(() => moveSegmentsOf(props.moves))
     >
       <div class="bar"><i :style="{ width: `${100 * share}%` }" /></div>
       <p :class="{ 'visually-hidden': segments.length > LABELLED_MAX }">
-        <b>{{ t('shards.moves.leg', { n: slots, from, to }) }}</b>
-        <small>{{ t(`shards.moves.states.${state}`, { share: format.percent(share) }) }}</small>
+        <b>{{ tr.context('shards')`${slots} from ${from} to ${to}` }}</b>
+        <small>{{ labelIn(moveStateLabels(format.percent(share)), state) }}</small>
       </p>
     </li>
   </ol>

@@ -1,20 +1,11 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
-import { createI18n } from 'vue-i18n'
 import type { ShardsProgress } from '#contract/managed-change'
 import { present } from '#core/base'
 import type { Move } from '#core/observation'
 import { derive } from '#core/observe'
 import { SHOP, shop } from '#core/observe/shards/shards.fixture'
 import MoveCard from './MoveCard.vue'
-
-const i18n = createI18n({
-  legacy: false,
-  locale: 'en',
-  missingWarn: false,
-  fallbackWarn: false,
-  messages: { en: { shards: { moves: { moved: '{moved} of {all}' } } } },
-})
 
 function show(
   second: Pick<Move, 'state' | 'failure'>,
@@ -29,7 +20,7 @@ function show(
   const shards = present(derive(moment, moment.atMs).shards, 'the shop is sharded')
   const card = mount(MoveCard, {
     props: { name: "Ann's shop", shards, progress, disabled: false, isCancelling: false },
-    global: { plugins: [i18n], stubs: { CopyButton: true } },
+    global: { stubs: { CopyButton: true } },
   })
   return {
     card,
@@ -43,19 +34,15 @@ it('a running plan says how long it takes or what it waits for, and can be cance
     { state: 'moving', failure: null } as const,
     { slotsMoved: 10, slots: 40, groupsLeft: [], leftMs: 9_000, waitsFor: null },
   ]
-  expect(show(moving, progress).said).toEqual(['shards.moves.left', 'operations.cancel', `${COMMAND} --cancel`])
+  expect(show(moving, progress).said).toEqual(['9 s left', 'Cancel', `${COMMAND} --cancel`])
   expect(show(moving, progress).card.text()).toContain('10 of 40')
-  expect(show(moving, progress, ['n2', 'n4']).said[0]).toBe('shards.moves.waits')
+  expect(show(moving, progress, ['n2', 'n4']).said[0]).toBe('Waiting for group 2')
 })
 
 it('a plan that was taken back can be undone or continued, and a finished one only undone', async () => {
   const { card, said } = show({ state: 'taken-back', failure: 'no-space' })
-  expect(said).toEqual(['shards.moves.stopped', 'shards.moves.undo', 'shards.moves.continue', `${COMMAND} --continue`])
+  expect(said).toEqual(['Stopped', 'Roll back…', 'Resume…', `${COMMAND} --continue`])
   for (const button of card.findAll('button')) await button.trigger('click')
   expect(card.emitted('plan')).toEqual([[{ kind: 'undo' }], [{ kind: 'continue' }]])
-  expect(show({ state: 'done', failure: null }).said).toEqual([
-    'shards.moves.done',
-    'shards.moves.undo',
-    `${COMMAND} balance`,
-  ])
+  expect(show({ state: 'done', failure: null }).said).toEqual(['Done', 'Roll back…', `${COMMAND} balance`])
 })

@@ -4,7 +4,6 @@
  * this console is not tracking the plan.
  */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ShardsProgress } from '#contract/managed-change'
 import type { ShardChange } from '#contract/shards'
 import { isMoveFinished, waitParameters, type ShardsDerivation } from '#core/observe'
@@ -12,6 +11,8 @@ import { rangesOf, slotsIn } from '#core/observation/slots'
 import { useFormat, useMessageFormatter } from '../../composables'
 import CommandLine from '../../components/shards/CommandLine.vue'
 import { Button, Notice, Panel } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { moveTitles } from './labels'
 import { argumentsOf, slotsOfMoves } from './model'
 import MoveBar from './MoveBar.vue'
 
@@ -23,7 +24,6 @@ const props = defineProps<{
   isCancelling: boolean
 }>()
 defineEmits<{ cancel: []; plan: [change: ShardChange] }>()
-const { t } = useI18n()
 const [format, formatMessage] = [useFormat(), useMessageFormatter()]
 const moves = computed(() => props.shards.moves)
 const plan = computed(() => props.shards.table.plan)
@@ -38,17 +38,12 @@ const waits = computed(() => {
   const waitsFor = moves.value.find((move) => move.waitsFor !== null)?.waitsFor ?? props.progress?.waitsFor
   if (!waitsFor) return null
   const { waitsKey, ...parameters } = waitParameters(waitsFor)
-  return t('shards.moves.waits', { what: formatMessage({ key: String(waitsKey), parameters }) })
+  return tr`Waiting for ${formatMessage({ key: String(waitsKey), parameters })}`
 })
 const headline = computed(() => {
-  if (!isRunning.value) return t(failed.value ? 'shards.moves.stopped' : 'shards.moves.done')
+  if (!isRunning.value) return failed.value ? tr`Stopped` : tr`Done`
   const leftMs = props.progress?.leftMs ?? null
-  return (
-    waits.value ??
-    (leftMs === null
-      ? t('shards.moves.running')
-      : t('shards.moves.left', { time: format.value.duration(Math.max(1_000, leftMs)) }))
-  )
+  return waits.value ?? (leftMs === null ? tr`In progress` : tr`${format.value.duration(Math.max(1_000, leftMs))} left`)
 })
 const command = computed(() => {
   const { kind, removed } = plan.value
@@ -66,16 +61,16 @@ const command = computed(() => {
 
 <template>
   <Panel
-    :heading="t(`shards.moves.titles.${plan.kind}`, { group: plan.added ?? plan.removed })"
-    :note="t(isRunning ? 'shards.moves.note' : 'shards.moves.last')"
+    :heading="labelIn(moveTitles(plan.added ?? plan.removed ?? ''), plan.kind)"
+    :note="isRunning ? tr`clients can keep writing` : tr`last change`"
   >
     <template #tools>
       <Button v-if="isRunning" size="s" :disabled="disabled" :busy="isCancelling" @press="$emit('cancel')">{{
-        t('operations.cancel')
+        tr`Cancel`
       }}</Button>
       <template v-else>
         <Button v-if="moved > 0" size="s" :disabled="disabled" @press="$emit('plan', { kind: 'undo' })">{{
-          t('shards.moves.undo')
+          tr`Roll back…`
         }}</Button>
         <Button
           v-if="failed"
@@ -83,7 +78,7 @@ const command = computed(() => {
           variant="primary"
           :disabled="disabled"
           @press="$emit('plan', { kind: 'continue' })"
-          >{{ t('shards.moves.continue') }}</Button
+          >{{ tr`Resume…` }}</Button
         >
       </template>
     </template>
@@ -91,15 +86,19 @@ const command = computed(() => {
       <p>
         <b class="lead" :class="{ waits }">{{ headline }}</b>
         <span v-if="moves.length > 0">{{
-          t('shards.moves.moved', { moved: format.number(moved), all: format.number(slotsOfMoves(moves)) })
+          tr.context('shards')`${format.number(moved)} of ${format.number(slotsOfMoves(moves))} slots have moved.`
         }}</span>
       </p>
       <MoveBar v-if="moves.length > 0" :moves="moves" />
       <slot />
       <p v-if="progress?.groupsLeft.length" class="hint">
-        {{ t('shards.moves.groupsLeft', { groups: progress.groupsLeft.join(', ') }) }}
+        {{ tr`Member or leader changes are pending in these groups: ${progress.groupsLeft.join(', ')}.` }}
       </p>
-      <p v-if="progress?.endingGroup" class="hint">{{ t('shards.moves.ending', { group: progress.endingGroup }) }}</p>
+      <p v-if="progress?.endingGroup" class="hint">
+        {{
+          tr`Group ${progress.endingGroup} will be removed once it has a leader and its transactions and sagas have finished.`
+        }}
+      </p>
       <Notice v-if="failed" :severity="failed.failure === 'cancelled' ? 'info' : 'warning'">
         {{
           formatMessage({
@@ -113,7 +112,9 @@ const command = computed(() => {
           })
         }}
       </Notice>
-      <p v-if="isRunning" class="hint">{{ t('shards.moves.cancelHint') }}</p>
+      <p v-if="isRunning" class="hint">
+        {{ tr`“Cancel” stops the migration and leaves migrated slots where they are. “Roll back” moves them back.` }}
+      </p>
       <CommandLine :words="['cluster', 'shards', name, ...command]" />
     </div>
   </Panel>

@@ -1,15 +1,14 @@
 <script setup lang="ts">
 /** Prompts for the slots to move and their target group. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ShardChange } from '#contract/shards'
 import { parseSlots, rangesOf } from '#core/observation/slots'
 import FormDialog from '../../components/editing/FormDialog.vue'
 import { Field, Select, TextInput } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ groups: readonly number[]; firstSlots: string; firstTarget: number }>()
 const emit = defineEmits<{ plan: [change: ShardChange]; close: [] }>()
-const { t } = useI18n()
 const [slots, to, wasSubmitted] = [ref(props.firstSlots), ref(props.firstTarget), ref(false)]
 const parsed = computed(() => parseSlots(slots.value.trim()))
 const chosen = computed(() => (parsed.value.ok ? parsed.value.value : []))
@@ -23,15 +22,15 @@ function submit(): null {
 </script>
 
 <template>
-  <FormDialog :title="t('shards.move.title')" :action="t('shards.move.show')" :send="submit" @close="emit('close')">
+  <FormDialog :title="tr`Move slots`" :action="tr`Show the plan`" :send="submit" @close="emit('close')">
     <Field
-      :label="t('shards.table.slots')"
-      :hint="t('shards.move.hint')"
-      :error="wasSubmitted && chosen.length === 0 ? t('shards.move.wrong') : null"
+      :label="tr`Slots`"
+      :hint="tr`Slots range from 0 to 1023. Example: 0-41,300.`"
+      :error="wasSubmitted && chosen.length === 0 ? tr`Invalid slot range.` : null"
       ><TextInput v-model="slots" mono :maxlength="4096"
     /></Field>
-    <Field :label="t('shards.move.to')"
-      ><Select v-model="to" :options="groups.map((group) => ({ value: group, text: t('shards.group', { group }) }))"
+    <Field :label="tr.context('shards')`To`"
+      ><Select v-model="to" :options="groups.map((group) => ({ value: group, text: tr`Group ${group}` }))"
     /></Field>
   </FormDialog>
 </template>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Slot ownership at the selected time, the moves in progress, and a preview of what a change would move. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { ArrowRightLeft, Plus, Scale } from 'lucide-vue-next'
 import { CHANGE_CALL, isOperationInProgress } from '#contract/managed-change'
@@ -15,15 +14,16 @@ import { RING } from '../../composables/shards/ring'
 import ShardRing from '../../components/shards/ShardRing.vue'
 import StoppedGroups from '../../components/shards/StoppedGroups.vue'
 import { Button, EmptyState, LoadingState, Notice, Panel, StaleBadge, TextInput } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
 import ClientImpact from './ClientImpact.vue'
 import GroupsTable from './GroupsTable.vue'
+import { SHARD_TABLE_LABELS } from './labels'
 import { withPlan } from './model'
 import MoveCard from './MoveCard.vue'
 import MoveDialog from './MoveDialog.vue'
 import PlanCard from './PlanCard.vue'
 
 const props = defineProps<{ clusterId: string }>()
-const { t } = useI18n()
 const [router, client, clusters, time] = [useRouter(), useConsole(), useClusters(), useTime()]
 const derivation = useDerivation(() => props.clusterId)
 const managed = useManagedCluster(props.clusterId)
@@ -100,7 +100,7 @@ useCommands(() =>
     ? []
     : (['add', 'balance'] as const).map((kind) => ({
         id: `shards.${kind}`,
-        text: t(`shards.table.${kind}`),
+        text: labelIn(SHARD_TABLE_LABELS, kind),
         group: name.value,
         run: () => propose({ kind }),
       })),
@@ -109,17 +109,21 @@ useCommands(() =>
 
 <template>
   <LoadingState v-if="!derivation" class="page" />
-  <EmptyState v-else-if="!shards || !shown" :title="t('shards.none')" :text="t('shards.noneHint')" />
+  <EmptyState
+    v-else-if="!shards || !shown"
+    :title="tr`No slot table is available at this time`"
+    :text="tr`Only a cluster created with shards has a slot table, and at least one member must be responding.`"
+  />
   <div v-else class="page">
-    <Panel class="drawing" :heading="t('shards.ring.title')" :note="t('shards.ring.note')">
+    <Panel class="drawing" :heading="tr`Slot ring`" :note="tr`one lane per group`">
       <template #tools>
         <StaleBadge v-if="isStale" :at-ms="shards.atMs" :now-ms="time.viewMs" />
         <TextInput
           v-model="searchKey"
           class="sought"
           type="search"
-          :label="t('shards.ring.where')"
-          :placeholder="`${t('shards.ring.where')}  /`"
+          :label="tr`Locate a key`"
+          :placeholder="`${tr`Locate a key`}  /`"
           :maxlength="1024"
         />
       </template>
@@ -136,22 +140,21 @@ useCommands(() =>
       <Panel
         flush
         :class="{ long: shards.groups.length > RING.lanesMax }"
-        :heading="t('groups.tabs.data')"
-        :note="t('shards.table.note')"
+        :heading="tr`Groups`"
+        :note="tr`the limit is 10 % above the mean`"
       >
         <template #tools>
           <Button
             size="s"
             :disabled="cannotPlan || shards.groups.length < 2"
             @press="movingTo = shards.groups[0]?.id ?? null"
-            ><template #icon><ArrowRightLeft :size="13" aria-hidden="true" /></template
-            >{{ t('shards.table.move') }}</Button
+            ><template #icon><ArrowRightLeft :size="13" aria-hidden="true" /></template>{{ tr`Move…` }}</Button
           >
           <Button size="s" :disabled="cannotPlan" @press="propose({ kind: 'balance' })"
-            ><template #icon><Scale :size="13" aria-hidden="true" /></template>{{ t('shards.table.balance') }}</Button
+            ><template #icon><Scale :size="13" aria-hidden="true" /></template>{{ tr`Rebalance…` }}</Button
           >
           <Button size="s" :disabled="cannotPlan" @press="propose({ kind: 'add' })"
-            ><template #icon><Plus :size="13" aria-hidden="true" /></template>{{ t('shards.table.add') }}</Button
+            ><template #icon><Plus :size="13" aria-hidden="true" /></template>{{ tr`Add a group…` }}</Button
           >
         </template>
         <GroupsTable
@@ -189,7 +192,11 @@ useCommands(() =>
           :operation="managed.state.value.operation"
         />
       </MoveCard>
-      <Notice v-if="shards.table.commit === 'three-phase'" severity="warning">{{ t('shards.create.warning') }}</Notice>
+      <Notice v-if="shards.table.commit === 'three-phase'" severity="warning">{{
+        tr.context(
+          'shards',
+        )`Three-phase commit is for learning only. During a partition, one group may commit a transaction that another aborts.`
+      }}</Notice>
     </div>
     <MoveDialog
       v-if="movingTo !== null"

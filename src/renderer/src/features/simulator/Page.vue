@@ -1,13 +1,12 @@
 <script setup lang="ts">
 /** The simulator: a single run, or a comparison of all protocols. */
-import { useI18n } from 'vue-i18n'
 import LearnHeading from '../../components/navigation/LearnHeading.vue'
 import { Tabs } from '../../ui'
+import { tr } from '../../ui/i18n'
 import ProtocolComparison from './compare/ProtocolComparison.vue'
 import SimulationRun from './SimulationRun.vue'
 import { useSimulator } from './useSimulator'
 
-const { t } = useI18n()
 const simulator = useSimulator()
 </script>
 
@@ -15,14 +14,18 @@ const simulator = useSimulator()
   <div class="page">
     <header>
       <LearnHeading />
-      <p class="intro">{{ t('simulator.intro') }}</p>
+      <p class="intro">
+        {{
+          tr`Runs the real node code on simulated clocks, networks and disks. The same settings reproduce the same run, event for event; every invariant is checked after every step.`
+        }}
+      </p>
     </header>
     <Tabs
       v-model="simulator.tab"
-      :label="t('simulator.title')"
+      :label="tr`Simulator`"
       :tabs="[
-        { id: 'run', text: t('compare.oneRun') },
-        { id: 'compare', text: t('compare.title') },
+        { id: 'run', text: tr`One run` },
+        { id: 'compare', text: tr`Side by side` },
       ]"
     >
       <template #run><SimulationRun /></template>

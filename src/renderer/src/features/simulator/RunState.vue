@@ -1,33 +1,36 @@
 <script setup lang="ts">
 /** The parameters of the run and its active faults; at its end, its outcome. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { StateMark } from '../../ui'
 import { summarizePlan } from './plan-summary'
 import type { SimulatorFrame } from '../../composables/simulation/messages'
-import { faultPhrase, translatePhrase } from '../../composables/simulation/event-messages'
+import { faultText } from '../../composables/simulation/event-messages'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ frame: SimulatorFrame; isBeyond: boolean }>()
-const { t } = useI18n()
-const facts = computed(() => summarizePlan(props.frame.plan).map((fact) => translatePhrase(fact, t)))
+const facts = computed(() => summarizePlan(props.frame.plan))
 const activeFaults = computed(() =>
   props.frame.faults
     .filter((fault) => fault.isInForce)
-    .map((fault) => translatePhrase(faultPhrase(fault.what), t))
+    .map((fault) => faultText(fault.what))
     .join(' · '),
 )
 const outcome = computed(() => {
   const { isDone, verdict } = props.frame
   if (!isDone || verdict === null) return null
   return [
-    t(`simulator.force.${verdict === 'linearizable' ? 'clean' : verdict === 'not-checked' ? 'held' : 'undecided'}`),
-    ...(props.isBeyond ? [t('simulator.force.another')] : []),
+    verdict === 'linearizable'
+      ? tr`No violations: every invariant held, and the client history is linearizable.`
+      : verdict === 'not-checked'
+        ? tr`No violations: every invariant held. This run does not guarantee linearizability.`
+        : tr`No invariant was violated. The linearizability check was inconclusive.`,
+    ...(props.isBeyond ? [tr`Another seed may show it.`] : []),
   ].join(' ')
 })
 </script>
 
 <template>
-  <ul class="facts" :aria-label="t('simulator.facts.label')">
+  <ul class="facts" :aria-label="tr`Run parameters`">
     <li v-for="fact of facts" :key="fact">{{ fact }}</li>
   </ul>
   <p v-if="outcome" class="line" role="status">
@@ -40,8 +43,8 @@ const outcome = computed(() => {
     {{ outcome }}
   </p>
   <p v-else class="line" :title="activeFaults">
-    <template v-if="activeFaults"><b>{{ t('simulator.force.label') }}</b> {{ activeFaults }}</template
-    ><template v-else>{{ t('simulator.force.none') }}</template>
+    <template v-if="activeFaults"><b>{{ tr`Active faults:` }}</b> {{ activeFaults }}</template
+    ><template v-else>{{ tr`No active faults.` }}</template>
   </p>
 </template>
 

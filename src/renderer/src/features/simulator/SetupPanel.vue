@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** Simulation settings: protocol, members, faults and seed. Equal settings produce the same run, event for event. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Dices, Play } from 'lucide-vue-next'
 import { failuresTolerated } from '#core/observe'
 import { PROTOCOL_NAMES, PROTOCOLS } from '#managed/core/protocols'
 import { PROFILES } from '#managed/sim'
+import { PROTOCOL_LABELS } from '../../composables/labels/managed'
 import { Button, Checkbox, Field, IconButton, Notice, NumberInput, Segmented, Select } from '../../ui'
 import {
   FAULT_GROUPS,
@@ -17,13 +17,20 @@ import {
   type FaultGroup,
   type Protocol,
 } from '../../composables/simulation/choices'
+import { labelIn, tr } from '../../ui/i18n'
+import {
+  SIMULATOR_GROUP_LABELS,
+  SIMULATOR_PROFILE_HINTS,
+  SIMULATOR_PROFILE_LABELS,
+  SIMULATOR_SYNCHRONY_HINTS,
+  SIMULATOR_SYNCHRONY_LABELS,
+} from './labels'
 
 const SYNCHRONY_NAMES = ['drawn', 'synchronous', 'partially-synchronous', 'asynchronous'] as const
 
 const choices = defineModel<Choices>({ required: true })
 defineProps<{ busy: boolean }>()
 const emit = defineEmits<{ start: [] }>()
-const { t } = useI18n()
 
 const change = (part: Partial<Choices>): void => {
   choices.value = { ...choices.value, ...part }
@@ -65,72 +72,76 @@ const tolerance = computed(() => {
   if (PROTOCOLS[choices.value.protocol].leaderless === true) return ''
   const n = failuresTolerated(isByzantine.value ? 'byzantine' : 'majority', choices.value.nodes)
   return isByzantine.value
-    ? t('simulator.setup.toleratesLiars', { n }, n)
-    : t('simulator.setup.toleratesCrashes', { n })
+    ? n === 1
+      ? tr`Tolerates 1 Byzantine fault or crash`
+      : tr`Tolerates ${n} Byzantine faults or crashes`
+    : tr`Crashes tolerated: ${n}`
 })
 </script>
 
 <template>
   <form class="setup" @submit.prevent="emit('start')">
-    <Field :label="t('simulator.setup.protocol')"
+    <Field :label="tr`Protocol`"
       ><Segmented
         v-model="protocol"
         class="kinds"
-        :label="t('simulator.setup.protocol')"
-        :options="PROTOCOL_NAMES.map((value) => ({ value, text: t(`simulator.protocols.${value}`) }))"
+        :label="tr`Protocol`"
+        :options="PROTOCOL_NAMES.map((value) => ({ value, text: labelIn(PROTOCOL_LABELS, value) }))"
     /></Field>
-    <Field :label="t('simulator.setup.nodes')" :hint="tolerance"
+    <Field :label="tr`Nodes`" :hint="tolerance"
       ><Segmented
         v-model="nodes"
-        :label="t('simulator.setup.nodes')"
+        :label="tr`Nodes`"
         :options="nodeCounts(choices.protocol).map((value) => ({ value, text: String(value) }))"
     /></Field>
-    <Field :label="t('simulator.setup.seed')" :hint="t('simulator.setup.seedHint')">
+    <Field :label="tr`Seed`" :hint="tr`Determines delays, message loss and the fault schedule.`">
       <div class="seed">
         <NumberInput v-model="seed" :min="1" :max="SEED_MAX" /><IconButton
-          :label="t('simulator.setup.draw')"
+          :label="tr`New random seed`"
           @press="randomizeSeed"
           ><Dices :size="16"
         /></IconButton>
       </div>
     </Field>
-    <Field :label="t('simulator.setup.profile')" :hint="t(`simulator.profileHints.${choices.profile}`)"
+    <Field :label="tr`Profile`" :hint="labelIn(SIMULATOR_PROFILE_HINTS, choices.profile)"
       ><Select
         v-model="profile"
         :options="
           PROFILES.map((value) => ({
             value,
-            text: t(`simulator.profiles.${value}`),
+            text: labelIn(SIMULATOR_PROFILE_LABELS, value),
             disabled: !supportsProfile(value, choices.protocol),
           }))
         "
     /></Field>
-    <Field :label="t('simulator.setup.synchrony')" :hint="t(`simulator.synchronyHints.${choices.synchrony}`)"
+    <Field :label="tr`System model`" :hint="labelIn(SIMULATOR_SYNCHRONY_HINTS, choices.synchrony)"
       ><Select
         v-model="synchrony"
-        :options="SYNCHRONY_NAMES.map((value) => ({ value, text: t(`simulator.synchronies.${value}`) }))"
+        :options="SYNCHRONY_NAMES.map((value) => ({ value, text: labelIn(SIMULATOR_SYNCHRONY_LABELS, value) }))"
     /></Field>
     <fieldset class="groups">
-      <legend>{{ t('simulator.setup.faults') }}</legend>
+      <legend>{{ tr`Faults` }}</legend>
       <Checkbox
         v-for="group of groups"
         :key="group"
-        :label="t(`simulator.groups.${group}`)"
+        :label="labelIn(SIMULATOR_GROUP_LABELS, group)"
         :model-value="choices.groups.includes(group)"
         @update:model-value="toggle(group, $event === true)"
       />
     </fieldset>
     <Checkbox
       v-if="hasBreakableAssumption(choices.protocol)"
-      :label="t('simulator.setup.beyond')"
+      :label="tr`Break an assumption`"
       :model-value="choices.beyond"
       @update:model-value="change({ beyond: $event === true })"
     />
     <Notice v-if="choices.beyond" severity="warning">{{
-      t(isByzantine ? 'simulator.setup.beyondLiars' : 'simulator.setup.beyondClocks')
+      isByzantine
+        ? tr`One more Byzantine replica than the protocol tolerates: correct replicas may decide differently. Most seeds show it.`
+        : tr`Lease reads, while the clock of n1 runs at a quarter of its speed. n1 is repeatedly made leader and isolated, so reads from it may be stale. Most seeds show it.`
     }}</Notice>
     <Button variant="primary" type="submit" :busy="busy"
-      ><template #icon><Play :size="14" aria-hidden="true" /></template>{{ t('simulator.setup.start') }}</Button
+      ><template #icon><Play :size="14" aria-hidden="true" /></template>{{ tr`Simulate` }}</Button
     >
   </form>
 </template>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** One simulation run: the production protocols on simulated clocks, networks and disks, drawn like a real cluster. */
 import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { derive, NO_LEADER } from '#core/observe'
 import { useKeys } from '../../composables'
 import MatrixTable from '../../components/consensus/MatrixTable.vue'
@@ -14,11 +13,13 @@ import RunDrawing from '../../components/simulation/RunDrawing.vue'
 import RunState from './RunState.vue'
 import SetupPanel from './SetupPanel.vue'
 import PlaybackControls from '../../components/simulation/PlaybackControls.vue'
+import { PROTOCOL_LABELS } from '../../composables/labels/managed'
 import ViolationPanel from './ViolationPanel.vue'
 import { partitionFault } from '../../composables/simulation/faults'
+import { labelIn, tr } from '../../ui/i18n'
+import { SIMULATOR_COUNT_LABELS } from './labels'
 import { useSimulator } from './useSimulator'
 
-const { t } = useI18n()
 const simulator = useSimulator()
 const tool = ref<'look' | 'partition'>('look')
 const selected = ref<string | null>(null)
@@ -37,14 +38,10 @@ const badges = computed(() => {
   return now === null
     ? []
     : [
-        t('simulator.run', {
-          protocol: t(`simulator.protocols.${now.plan.protocol}`),
-          nodes: now.plan.nodes,
-          seed: now.plan.seed,
-        }),
-        ...(simulator.branches.length > 1 ? [t('simulator.branches.name', { number })] : []),
-        ...(isShortened ? [t('simulator.shortened')] : []),
-        ...(added > 0 ? [t('simulator.forked', { n: added }, added)] : []),
+        tr`${labelIn(PROTOCOL_LABELS, now.plan.protocol)} · ${now.plan.nodes} nodes · seed ${now.plan.seed}`,
+        ...(simulator.branches.length > 1 ? [tr`Branch ${number}`] : []),
+        ...(isShortened ? [tr`shortest run`] : []),
+        ...(added > 0 ? [added === 1 ? tr`1 fault added` : tr`${added} faults added`] : []),
       ]
 })
 const busy = computed(() => frame.value === null && simulator.failure === null)
@@ -77,28 +74,28 @@ const move = (byMs: number): void => seek((frame.value?.nowMs ?? 0) + byMs)
 const split = (groups: readonly (readonly string[])[]): void =>
   simulator.inject(partitionFault(groups, Math.ceil(frame.value?.nowMs ?? 0), FORK_DURATION_MS))
 useKeys(
-  () => t('simulator.title'),
+  () => tr`Simulator`,
   () => [
     {
       keys: 'Space',
-      text: t('simulator.keys.play'),
+      text: tr`Play or pause the simulation`,
       run: () => (simulator.isPlaying ? simulator.pause() : simulator.play()),
     },
-    { keys: 'N', text: t('simulator.keys.step'), run: simulator.step },
+    { keys: 'N', text: tr`Next event`, run: simulator.step },
     {
       keys: 'ArrowLeft',
       shown: 'ArrowLeft ArrowRight',
-      text: t('simulator.keys.near'),
+      text: tr`Back or forward 0.1 seconds`,
       run: () => move(-SMALL_STEP_MS),
     },
     {
       keys: 'Shift+ArrowLeft',
       shown: 'Shift+ArrowLeft Shift+ArrowRight',
-      text: t('simulator.keys.far'),
+      text: tr`Back or forward 1 second`,
       run: () => move(-LARGE_STEP_MS),
     },
-    { keys: 'Home', text: t('simulator.keys.start'), run: () => seek(0) },
-    { keys: 'End', text: t('simulator.keys.end'), run: () => seek(frame.value?.endMs ?? 0) },
+    { keys: 'Home', text: tr`To the start`, run: () => seek(0) },
+    { keys: 'End', text: tr`Run to the end`, run: () => seek(frame.value?.endMs ?? 0) },
   ],
 )
 useKeys('', [
@@ -109,16 +106,16 @@ useKeys('', [
 
 <template>
   <div class="columns">
-    <Panel :heading="t('simulator.setup.heading')" class="side"
+    <Panel :heading="tr.context('simulator')`Setup`" class="side"
       ><SetupPanel v-model="simulator.choices" :busy="busy" @start="start"
     /></Panel>
     <div class="main">
       <Notice v-if="simulator.failure" severity="critical">{{
-        t('simulator.broke', { message: simulator.failure })
+        tr`The simulator stopped: ${simulator.failure}`
       }}</Notice>
-      <EmptyState v-if="!frame" :title="t('simulator.waiting')" />
+      <EmptyState v-if="!frame" :title="tr`Preparing the simulation`" />
       <template v-else>
-        <Panel :heading="t('simulator.transport.label')" class="run">
+        <Panel :heading="tr`Run`" class="run">
           <template #tools><Badge v-for="badge of badges" :key="badge" outline>{{ badge }}</Badge></template>
           <PlaybackControls
             v-model:speed="simulator.speed"
@@ -131,7 +128,7 @@ useKeys('', [
           />
           <RunState :frame="frame" :is-beyond="simulator.origin.isBeyond" />
         </Panel>
-        <Panel v-if="frame.violation" :heading="t('simulator.violation.heading')">
+        <Panel v-if="frame.violation" :heading="tr`Invariant violation`">
           <ViolationPanel
             :violation="frame.violation"
             :shortest="simulator.shortest"
@@ -143,14 +140,14 @@ useKeys('', [
           />
         </Panel>
         <div class="pair wide">
-          <Panel :heading="t('simulator.drawing')" flush>
+          <Panel :heading="tr`Members and in-flight messages`" flush>
             <template #tools
               ><Segmented
                 v-model="tool"
-                :label="t('lab.tool')"
+                :label="tr`Tool`"
                 :options="[
-                  { value: 'look', text: t('simulator.look') },
-                  { value: 'partition', text: t('lab.tools.partition') },
+                  { value: 'look', text: tr.context('simulator')`View` },
+                  { value: 'partition', text: tr`Partition` },
                 ]"
             /></template>
             <RunDrawing
@@ -161,13 +158,11 @@ useKeys('', [
               @split="split"
             />
           </Panel>
-          <Panel v-if="areEventsBeside" :heading="t('simulator.eventList.heading')" flush
+          <Panel v-if="areEventsBeside" :heading="tr`Events`" flush
             ><EventList :events="frame.events" :protocol="frame.plan.protocol" @seek="seek"
           /></Panel>
-          <Panel v-else-if="!isForked" :heading="t('simulator.logs.heading')" flush
-            ><LogColumns :logs="frame.logs"
-          /></Panel>
-          <Panel :heading="t('simulator.fork.heading')" :class="{ across: !isForked }"
+          <Panel v-else-if="!isForked" :heading="tr`Logs`" flush><LogColumns :logs="frame.logs" /></Panel>
+          <Panel :heading="tr`Add a fault now`" :class="{ across: !isForked }"
             ><FaultTools
               :ids="ids"
               :now-ms="frame.nowMs"
@@ -175,7 +170,7 @@ useKeys('', [
               :selected="selected"
               @inject="simulator.inject"
           /></Panel>
-          <Panel ref="timelines" :heading="t('consensus.timeline.heading')" :class="isForked ? 'beside' : 'across'">
+          <Panel ref="timelines" :heading="tr`Epoch timeline`" :class="isForked ? 'beside' : 'across'">
             <BranchTimelines
               :branches="simulator.branches"
               :ids="ids"
@@ -187,10 +182,8 @@ useKeys('', [
             />
           </Panel>
         </div>
-        <Panel v-if="isForked && !frame.plan.store" :heading="t('simulator.logs.heading')" flush
-          ><LogColumns :logs="frame.logs"
-        /></Panel>
-        <Panel v-if="derivation" :heading="t('consensus.matrix.heading')" flush
+        <Panel v-if="isForked && !frame.plan.store" :heading="tr`Logs`" flush><LogColumns :logs="frame.logs" /></Panel>
+        <Panel v-if="derivation" :heading="tr`Disagreement matrix`" flush
           ><MatrixTable
             :matrix="derivation.matrix"
             :members="derivation.topology.nodes"
@@ -198,10 +191,10 @@ useKeys('', [
             :no-leader="NO_LEADER"
         /></Panel>
         <div class="pair">
-          <Panel v-if="!areEventsBeside" :heading="t('simulator.eventList.heading')" flush
+          <Panel v-if="!areEventsBeside" :heading="tr`Events`" flush
             ><EventList :events="frame.events" :protocol="frame.plan.protocol" @seek="seek"
           /></Panel>
-          <Panel :heading="t('simulator.counts.heading')" :class="{ across: areEventsBeside }">
+          <Panel :heading="tr`Counters`" :class="{ across: areEventsBeside }">
             <div class="counts">
               <FormattedNumber
                 v-for="name of [
@@ -216,7 +209,7 @@ useKeys('', [
                   'invariantEvaluations',
                 ] as const"
                 :key="name"
-                :label="t(`simulator.counts.${name}`)"
+                :label="labelIn(SIMULATOR_COUNT_LABELS, name)"
                 :value="frame.counts[name]"
                 size="m"
               />

@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
@@ -6,7 +7,7 @@ export default {
       path: '/simulator',
       name: 'simulator',
       component: () => import('./Page.vue'),
-      meta: { title: 'simulator.title', ownTime: true },
+      meta: { title: t`Simulator`, ownTime: true },
     },
   ],
 } satisfies FeaturePages

@@ -3,28 +3,28 @@
 import { RotateCcw, Unlink } from 'lucide-vue-next'
 import type { Assumption, Scenario, Setting, Settings } from '#managed/theory'
 import { Button, Select, Slider, Switch } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
+import { formatFigure } from './figure'
 import { variantOf, isSearch } from './model'
-import { useTheoryMessages } from './useTheoryMessages'
 
 const props = defineProps<{ scenario: Scenario; settings: Settings }>()
 const emit = defineEmits<{ change: [settings: Settings]; turn: [] }>()
-const { localize } = useTheoryMessages()
 const set = (id: string, setting: Setting): void => emit('change', { ...props.settings, [id]: setting })
 function textOf({ id, unit }: Assumption & { kind: 'slider' }): string {
   const n = Number(props.settings[id])
-  return unit === 'ms' ? localize('milliseconds', { n }) : `${n}${unit ?? ''}`
+  return unit === 'ms' ? tr`${formatFigure(n)} ms` : `${n}${unit ?? ''}`
 }
 </script>
 
 <template>
-  <section class="assumptions" :aria-label="localize('assumptions')">
+  <section class="assumptions" :aria-label="tr`Assumptions`">
     <header>
-      <h2>{{ localize('assumptions') }}</h2>
+      <h2>{{ tr`Assumptions` }}</h2>
       <Button v-if="variantOf(scenario, settings) !== 'holds'" size="s" @press="emit('turn')"
-        ><template #icon><RotateCcw :size="13" aria-hidden="true" /></template>{{ localize('restore') }}</Button
+        ><template #icon><RotateCcw :size="13" aria-hidden="true" /></template>{{ tr`Restore assumptions` }}</Button
       >
-      <Button v-else-if="!isSearch(scenario)" size="s" :title="localize(scenario.breaks.says)" @press="emit('turn')"
-        ><template #icon><Unlink :size="13" aria-hidden="true" /></template>{{ localize('takeAway') }}</Button
+      <Button v-else-if="!isSearch(scenario)" size="s" :title="translate(scenario.breaks.says)" @press="emit('turn')"
+        ><template #icon><Unlink :size="13" aria-hidden="true" /></template>{{ tr`Break it` }}</Button
       >
     </header>
     <ul class="q-divided">
@@ -34,11 +34,13 @@ function textOf({ id, unit }: Assumption & { kind: 'slider' }): string {
         :class="{ changed: settings[each.id] !== each.value }"
       >
         <component :is="each.kind === 'switch' ? 'label' : 'div'" class="row">
-          <span class="name">{{ localize(each.label) }}<small v-if="each.hint">{{ localize(each.hint) }}</small></span>
+          <span class="name"
+            >{{ translate(each.label) }}<small v-if="each.hint">{{ translate(each.hint) }}</small></span
+          >
           <Switch
             v-if="each.kind === 'switch'"
             :model-value="settings[each.id] === true"
-            :label="localize(each.label)"
+            :label="translate(each.label)"
             @update:model-value="set(each.id, $event)"
           />
           <span v-else-if="each.kind === 'slider'" class="value tabular">{{ textOf(each) }}</span>
@@ -46,7 +48,7 @@ function textOf({ id, unit }: Assumption & { kind: 'slider' }): string {
         <Slider
           v-if="each.kind === 'slider'"
           :model-value="Number(settings[each.id])"
-          :label="localize(each.label)"
+          :label="translate(each.label)"
           :min="each.min"
           :max="each.atMost ? Number(settings[each.atMost]) : each.max"
           :step="each.step"
@@ -56,8 +58,8 @@ function textOf({ id, unit }: Assumption & { kind: 'slider' }): string {
         <Select
           v-else-if="each.kind === 'choice'"
           :model-value="String(settings[each.id])"
-          :label="localize(each.label)"
-          :options="each.options.map(({ value, label }) => ({ value, text: localize(label) }))"
+          :label="translate(each.label)"
+          :options="each.options.map(({ value, label }) => ({ value, text: translate(label) }))"
           @update:model-value="set(each.id, $event)"
         />
       </li>

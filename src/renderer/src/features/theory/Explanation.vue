@@ -1,12 +1,11 @@
 <script setup lang="ts">
 /** The text of a scenario: all of it, or the part for one slide. */
 import type { Scenario } from '#managed/theory'
+import { tr, translate } from '../../ui/i18n'
 import type { Slide } from './usePresentation'
 import Formula from './Formula.vue'
-import { useTheoryMessages } from './useTheoryMessages'
 
 defineProps<{ scenario: Scenario; slide: Slide | null }>()
-const { localize } = useTheoryMessages()
 const SHORT_CHARACTERS_MAX = 18
 </script>
 
@@ -15,7 +14,7 @@ const SHORT_CHARACTERS_MAX = 18
     :key="scenario.id"
     :class="{ slide }"
     tabindex="0"
-    :aria-label="localize('explanation')"
+    :aria-label="tr`Explanation`"
     :aria-live="slide ? 'polite' : undefined"
   >
     <Formula
@@ -24,11 +23,11 @@ const SHORT_CHARACTERS_MAX = 18
       :text="scenario.formula"
     />
     <template v-if="slide === null">
-      <p v-for="(paragraph, at) of scenario.explanation" :key="at">{{ localize(paragraph) }}</p>
-      <small>{{ localize('source', { source: scenario.source }) }}</small>
+      <p v-for="(paragraph, at) of scenario.explanation" :key="at">{{ translate(paragraph) }}</p>
+      <small>{{ tr.context('theory')`Source: ${scenario.source}.` }}</small>
     </template>
-    <p v-else-if="slide.kind === 'holds' || slide.kind === 'breaks'">{{ localize(scenario[slide.kind].says) }}</p>
-    <p v-else>{{ localize(scenario.explanation[slide.kind === 'text' ? slide.paragraph : 0] ?? scenario.title) }}</p>
+    <p v-else-if="slide.kind === 'holds' || slide.kind === 'breaks'">{{ translate(scenario[slide.kind].says) }}</p>
+    <p v-else>{{ translate(scenario.explanation[slide.kind === 'text' ? slide.paragraph : 0] ?? scenario.title) }}</p>
   </article>
 </template>
 

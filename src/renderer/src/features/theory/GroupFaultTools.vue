@@ -1,16 +1,14 @@
 <script setup lang="ts">
 /** Injects a fault into one group of a sharded cluster at the current time. */
 import { computed, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ShardRecording, ShardFork } from '#managed/theory/shards/types'
 import { Field, Select } from '../../ui'
 import ForkForm from '../../components/simulation/ForkForm.vue'
-import { useTheoryMessages } from './useTheoryMessages'
+import { labelIn, tr } from '../../ui/i18n'
+import { THEORY_FAULT_LABELS } from './labels'
 
 const props = defineProps<{ film: ShardRecording; nowMs: number }>()
 const emit = defineEmits<{ inject: [fault: ShardFork] }>()
-const { t } = useI18n()
-const { localize } = useTheoryMessages()
 const KINDS = { leader: 'crash', majority: 'crash', all: 'cut' } as const
 const who = ref<keyof typeof KINDS>('leader')
 const group = ref('1')
@@ -48,16 +46,27 @@ function inject(): void {
     v-model="durationSeconds"
     :seconds-max="10"
     :disabled="disabled"
-    :hint="isOver ? t('simulator.fork.over') : localize(disabled ? 'groupsStart' : 'groupForkHint')"
+    :hint="
+      isOver
+        ? tr`The run has ended. Go back to an earlier time to add a fault.`
+        : disabled
+          ? tr`The groups are still starting. Go to a later moment.`
+          : tr`Groups share nodes, so the fault can also reach other groups.`
+    "
     @inject="inject"
   >
-    <Field :label="t('simulator.fork.fault')"
+    <Field :label="tr`Fault`"
       ><Select
         v-model="who"
-        :options="(['leader', 'majority', 'all'] as const).map((value) => ({ value, text: localize(`${value}Fault`) }))"
+        :options="
+          (['leader', 'majority', 'all'] as const).map((value) => ({
+            value,
+            text: labelIn(THEORY_FAULT_LABELS, value),
+          }))
+        "
         :disabled="disabled"
     /></Field>
-    <Field :label="localize('group')"
+    <Field :label="tr`Group`"
       ><Select v-model="group" :options="ids.map((value) => ({ value, text: value }))" :disabled="disabled"
     /></Field>
   </ForkForm>

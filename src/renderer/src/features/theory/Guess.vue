@@ -3,26 +3,25 @@
 import type { Scenario } from '#managed/theory'
 import { useKeys } from '../../composables'
 import { Button, KeyHint } from '../../ui'
-import { useTheoryMessages } from './useTheoryMessages'
+import { tr, translate } from '../../ui/i18n'
 
 const props = defineProps<{ guess: Scenario['guess']; hasVerdict: boolean }>()
 const emit = defineEmits<{ answer: [option: number | null] }>()
-const { localize } = useTheoryMessages()
 useKeys('', () =>
   props.guess.options.map((_, at) => ({ keys: String(at + 1), text: '', run: () => emit('answer', at) })),
 )
 </script>
 
 <template>
-  <section class="guess" :aria-label="localize('guess')">
-    <h2 class="faint">{{ localize('guess') }}</h2>
-    <p>{{ localize(guess.question) }}</p>
+  <section class="guess" :aria-label="tr`Predict the outcome first`">
+    <h2 class="faint">{{ tr`Predict the outcome first` }}</h2>
+    <p>{{ translate(guess.question) }}</p>
     <div>
       <button v-for="(option, at) of guess.options" :key="at" type="button" class="option" @click="emit('answer', at)">
-        <KeyHint :keys="String(at + 1)" aria-hidden="true" />{{ localize(option) }}
+        <KeyHint :keys="String(at + 1)" aria-hidden="true" />{{ translate(option) }}
       </button>
       <Button class="skip" variant="primary" @press="emit('answer', null)">{{
-        localize(hasVerdict ? 'skip' : 'skipGuess')
+        hasVerdict ? tr`Show the verdict` : tr`Skip the guess`
       }}</Button>
     </div>
   </section>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The cluster of a run on real processes, displayed like any other cluster. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ClusterMoment } from '#core/observation'
 import { derive, NO_LEADER } from '#core/observe'
 import { useMessageFormatter } from '../../composables'
@@ -9,19 +8,21 @@ import MatrixTable from '../../components/consensus/MatrixTable.vue'
 import { drawingLinks, drawingNodes } from '../../composables/drawing/drawing'
 import { StateMark } from '../../ui'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
+import { locale, tr } from '../../ui/i18n'
 
 const props = defineProps<{ moment: ClusterMoment }>()
-const { t, locale } = useI18n()
 const formatMessage = useMessageFormatter()
 const derivation = computed(() => derive(props.moment, props.moment.atMs))
-const nodes = computed(() => drawingNodes(derivation.value.topology.nodes, new Map(), t))
-const links = computed(() => drawingLinks(derivation.value, [], t, locale.value))
+const nodes = computed(() => drawingNodes(derivation.value.topology.nodes, new Map()))
+const links = computed(() => drawingLinks(derivation.value, [], locale.value))
 </script>
 
 <template>
   <div class="live">
     <p><StateMark bare :state="derivation.state" aria-hidden="true" />{{ formatMessage(derivation.sentence) }}</p>
-    <div class="members"><ClusterDrawing :label="t('simulator.drawing')" :nodes="nodes" :links="links" show-rtt /></div>
+    <div class="members">
+      <ClusterDrawing :label="tr`Members and in-flight messages`" :nodes="nodes" :links="links" show-rtt />
+    </div>
     <MatrixTable
       :matrix="derivation.matrix"
       :members="derivation.topology.nodes"

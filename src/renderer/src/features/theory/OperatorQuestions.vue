@@ -1,26 +1,27 @@
 <script setup lang="ts">
 /** Where Learn begins: questions from on-call duty. A recording answers each, and a scenario explains the first. */
-import { useI18n } from 'vue-i18n'
 import { Play } from 'lucide-vue-next'
 import { SHIPPED_RECORDINGS } from '#contract/recordings'
 import { useAccess } from '../../composables'
+import { TOUR_ACTION_LABELS, TOUR_QUESTIONS } from '../../composables/tour/labels'
 import { useTour } from '../../composables/tour/tour'
 import { Button } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
 
 const emit = defineEmits<{ choose: [id: string] }>()
-const [{ t }, access, tour] = [useI18n(), useAccess(), useTour()]
+const [access, tour] = [useAccess(), useTour()]
 </script>
 
 <template>
   <div class="questions">
     <template v-for="(name, at) of SHIPPED_RECORDINGS" :key="name">
       <section v-if="at === 0 || access.canAll('read')">
-        <h2>{{ t(`tour.questions.${name}`) }}</h2>
+        <h2>{{ labelIn(TOUR_QUESTIONS, name) }}</h2>
         <Button v-if="at === 0" variant="primary" @press="emit('choose', 'primary-and-backups')">{{
-          t('theory.firstLesson')
+          tr`Start here`
         }}</Button>
         <Button v-if="access.canAll('read')" :busy="tour.opening === name" @press="tour.play(name)">
-          <template #icon><Play :size="14" aria-hidden="true" /></template>{{ t(`tour.actions.${name}`) }}
+          <template #icon><Play :size="14" aria-hidden="true" /></template>{{ labelIn(TOUR_ACTION_LABELS, name) }}
         </Button>
       </section>
     </template>

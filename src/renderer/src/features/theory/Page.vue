@@ -10,9 +10,10 @@ import ScenarioHeader from './ScenarioHeader.vue'
 import { useScenarioRoute } from './useScenarioRoute'
 import { usePresentation } from './usePresentation'
 import { useResults } from './useResults'
-import { useTheoryMessages } from './useTheoryMessages'
+// Loaded in English too: the worker gets each scenario as data, and the search matches both languages.
+import '#managed/theory/chinese'
+import { tr, translate } from '../../ui/i18n'
 
-const { localize } = useTheoryMessages()
 const { shared, notes, isFresh, open, choose, change } = useScenarioRoute()
 const { slide, place, count, begin, end, move } = usePresentation(({ id }) => choose(id))
 const scenario = computed(() => shared.value && scenarioOf(shared.value.id))
@@ -29,13 +30,18 @@ watch(
 onBeforeUnmount(useResults().stop)
 
 useKeys(
-  () => localize('title'),
+  () => tr`Theory`,
   () =>
     slide.value === null
       ? []
       : [
-          { keys: 'ArrowRight', shown: 'ArrowLeft ArrowRight', text: localize('slides'), run: () => move(1) },
-          { keys: 'Escape', text: localize('endPresenting'), run: end },
+          {
+            keys: 'ArrowRight',
+            shown: 'ArrowLeft ArrowRight',
+            text: tr`Go to the previous or next slide`,
+            run: () => move(1),
+          },
+          { keys: 'Escape', text: tr`End the presentation`, run: end },
         ],
 )
 useKeys('', () =>
@@ -62,7 +68,7 @@ useKeys('', () =>
       @end="end"
     />
     <Notice v-if="notes.length > 0" class="notes" severity="warning" dismissible @dismiss="notes = []">{{
-      notes.map((note) => localize(note)).join(' ')
+      notes.map((note) => translate(note)).join(' ')
     }}</Notice>
     <ScenarioView
       v-if="scenario && shared"

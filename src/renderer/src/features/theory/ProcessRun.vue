@@ -8,6 +8,8 @@ import type { Scenario, SharedScenario } from '#managed/theory'
 import { needsProcesses, stepsOnProcesses } from '#managed/theory/processes/procedure'
 import { useAccess, failureTextWithDetail, useConsole, useFailureFormatter, useKeys } from '../../composables'
 import { Button, EmptyState, Notice, Panel, Progress, Spinner } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
+import { formatFigure } from './figure'
 import LiveCluster from './LiveCluster.vue'
 import { variantOf } from './model'
 import { NOT_STARTED, runOnProcesses, type RealRun } from './processes'
@@ -15,13 +17,11 @@ import RunSides from './RunSides.vue'
 import { useResults } from './useResults'
 import type { Run } from './useRun'
 import VerdictPanel from './VerdictPanel.vue'
-import { useTheoryMessages } from './useTheoryMessages'
 
 /** `wasAsked`: the user requested real processes for a simulated scenario. */
 const props = defineProps<{ scenario: Scenario; shared: SharedScenario; wasAsked: boolean }>()
 const emit = defineEmits<{ begin: []; leave: [] }>()
 const access = useAccess()
-const { localize } = useTheoryMessages()
 const client = useConsole()
 const describeFailure = useFailureFormatter()
 const store = useResults()
@@ -74,8 +74,8 @@ onMounted(() => {
 })
 onScopeDispose(cancel)
 useKeys(
-  () => localize('title'),
-  () => [{ keys: 'R', text: localize('runOrCancel'), run: toggle }],
+  () => tr`Theory`,
+  () => [{ keys: 'R', text: tr`Run it on real processes, or cancel`, run: toggle }],
 )
 </script>
 
@@ -84,24 +84,26 @@ useKeys(
     <div class="tools">
       <Button :variant="running ? 'default' : 'primary'" :disabled="!access.canAll('operate')" @press="toggle">
         <template #icon><component :is="running ? Square : Cpu" :size="14" aria-hidden="true" /></template
-        >{{ localize(running ? 'cancel' : 'runOnReal') }}
+        >{{ running ? tr`Cancel` : tr`Run it on real processes` }}
       </Button>
       <template v-if="running">
-        <Progress class="wide" :label="localize('steps')" :value="doneCount" :max="steps.length" />
+        <Progress class="wide" :label="tr`Steps`" :value="doneCount" :max="steps.length" />
         <span class="left tabular" role="timer">{{
           state.leftMs === null
-            ? localize('starting')
-            : localize('timeLeft', { n: Math.max(1, Math.ceil(state.leftMs / 1_000)) })
+            ? tr`The cluster is starting.`
+            : tr`about ${formatFigure(Math.max(1, Math.ceil(state.leftMs / 1_000)))} s left`
         }}</span>
       </template>
-      <small v-else class="wide">{{ localize('realHint') }}</small>
-      <Button v-if="wasAsked" @press="emit('leave')">{{ localize('toSimulation') }}</Button>
+      <small v-else class="wide">{{
+        tr`A cluster will be started in a temporary directory on this machine, and removed afterwards.`
+      }}</small>
+      <Button v-if="wasAsked" @press="emit('leave')">{{ tr`Back to the simulation` }}</Button>
     </div>
     <div v-if="state.verdict && lastRun" class="stage">
       <RunSides :run="lastRun" :frames="[]" :now-ms="0" :is-veiled="false" />
     </div>
     <div v-else class="stage pair">
-      <Panel :heading="localize('steps')" flush>
+      <Panel :heading="tr`Steps`" flush>
         <ol ref="list" tabindex="0">
           <li
             v-for="(step, at) of steps"
@@ -114,18 +116,18 @@ useKeys(
                 v-else-if="running && step.state === 'running'"
               /><template v-else>{{ at + 1 }}</template></span
             >
-            {{ localize(step.text) }}
+            {{ translate(step.text) }}
           </li>
         </ol>
       </Panel>
       <Panel flush
         ><LiveCluster v-if="state.moment" :moment="state.moment" /><EmptyState
           v-else
-          :title="localize(running ? 'starting' : 'noProcess')"
+          :title="running ? tr`The cluster is starting.` : tr`No process is running yet.`"
       /></Panel>
     </div>
     <Notice v-if="state.failure" severity="critical">{{
-      localize('broke', { message: failureTextWithDetail(describeFailure(state.failure)) })
+      tr`The run failed: ${failureTextWithDetail(describeFailure(state.failure))}`
     }}</Notice>
     <VerdictPanel
       v-else-if="lastRun"

@@ -5,8 +5,8 @@ import type { Operation } from '#managed/core/checker'
 import type { Finding } from '#managed/theory'
 import type { ObservedFault } from '../../composables/simulation/messages'
 import { formatVirtualTime } from '../../composables/simulation/event-messages'
+import { tr } from '../../ui/i18n'
 import { valueText, valuesOf, verbOf } from './model'
-import { useTheoryMessages } from './useTheoryMessages'
 
 type Request = Operation & { readonly node: string }
 const props = defineProps<{
@@ -17,7 +17,6 @@ const props = defineProps<{
   nowMs: number
 }>()
 const emit = defineEmits<{ seek: [atMs: number]; look: [node: string | null] }>()
-const { localize } = useTheoryMessages()
 const root = useTemplateRef<HTMLElement>('root')
 const clients = computed(() => [...new Set(props.operations.map(({ process }) => process))])
 const marked = computed(
@@ -26,8 +25,8 @@ const marked = computed(
 const current = computed(() => props.operations.findLastIndex(({ invokedAt }) => (invokedAt ?? 0) <= props.nowMs))
 
 function responseText(operation: Request): string {
-  if (operation.outcome !== 'ok') return localize(operation.outcome === 'fail' ? 'refused' : 'noAnswer')
-  return operation.f === 'write' ? '✓' : valuesOf(operation).join(', ') || localize('nothing')
+  if (operation.outcome !== 'ok') return operation.outcome === 'fail' ? tr`refused` : tr.context('theory')`no response`
+  return operation.f === 'write' ? '✓' : valuesOf(operation).join(', ') || tr.context('theory')`nothing`
 }
 const cells = computed(() =>
   props.operations.map((operation) => {
@@ -58,7 +57,7 @@ watch(
 </script>
 
 <template>
-  <div ref="root" class="strip" role="group" :aria-label="localize('requests')">
+  <div ref="root" class="strip" role="group" :aria-label="tr`Client requests`">
     <b v-for="(client, at) of clients" :key="client" :style="{ gridRow: at + 1 }">{{ client }}</b>
     <template v-for="({ operation, atMs, row, asked, answer, node }, at) of cells" :key="at">
       <i v-if="isFaulty(atMs)" :style="{ gridArea: `1 / ${at + 2} / ${clients.length + 1}` }" />

@@ -5,14 +5,15 @@ import { Cpu, Play } from 'lucide-vue-next'
 import type { Scenario } from '#managed/theory'
 import { needsProcesses } from '#managed/theory/processes/procedure'
 import { IconButton, Spinner } from '../../ui'
+import { findLabel, tr, translate } from '../../ui/i18n'
+import { formatFigure } from './figure'
+import { THEORY_QUESTIONS } from './labels'
 import { isSearch } from './model'
 import OutcomeMark from './OutcomeMark.vue'
 import { isUnexpected, useResults } from './useResults'
-import { useTheoryMessages, type TheoryMessageKey } from './useTheoryMessages'
 
 /** `isCurrent`: this card is the tab stop, and the arrow keys move from it. */
 const props = defineProps<{ scenario: Scenario; isCurrent: boolean }>()
-const { localize } = useTheoryMessages()
 const store = useResults()
 const result = computed(() => store.results.get(props.scenario.id))
 const queueIndex = computed(() => store.queue.indexOf(props.scenario))
@@ -20,18 +21,18 @@ const halves = computed(() =>
   (['holds', 'breaks'] as const).flatMap((half) => {
     const verdict = result.value?.[half]
     if (!verdict) return []
-    const [right, wrong]: readonly [TheoryMessageKey, TheoryMessageKey] =
+    const [right, wrong] =
       half === 'holds'
-        ? ['holds', 'shouldHold']
+        ? [tr`holds`, tr`should hold, did not`]
         : isSearch(props.scenario)
-          ? ['foundNone', 'foundOne']
-          : ['breaks', 'shouldBreak']
+          ? [tr`no counterexample`, tr`counterexample found`]
+          : [tr`breaks as expected`, tr`should break, did not`]
     return [
       {
         half,
         mark: verdict.asExpected ? verdict.outcome : ('amiss' as const),
-        text: localize(verdict.asExpected ? right : verdict.outcome === 'undecided' ? 'undecided' : wrong),
-        title: localize(verdict.sentence),
+        text: verdict.asExpected ? right : verdict.outcome === 'undecided' ? tr`undecided` : wrong,
+        title: translate(verdict.sentence),
       },
     ]
   }),
@@ -39,16 +40,16 @@ const halves = computed(() =>
 const running = computed(() => {
   const { progress, leftMs } = store
   return progress
-    ? localize('runOf', { n: progress.runs, all: progress.runsMax })
+    ? tr`run ${formatFigure(progress.runs)} of ${formatFigure(progress.runsMax)}`
     : leftMs === null
-      ? localize('running')
-      : localize('timeLeft', { n: Math.max(1, Math.ceil(leftMs / 1_000)) })
+      ? tr.context('theory')`running`
+      : tr`about ${formatFigure(Math.max(1, Math.ceil(leftMs / 1_000)))} s left`
 })
 const seconds = computed(() => {
   const tookMs = result.value?.tookMs
   return tookMs === undefined
-    ? `≈ ${localize('seconds', { n: props.scenario.takesSeconds })}`
-    : localize('seconds', { n: Math.max(0.1, tookMs / 1_000).toFixed(1) })
+    ? `≈ ${tr`${formatFigure(props.scenario.takesSeconds)} s`}`
+    : tr`${Math.max(0.1, tookMs / 1_000).toFixed(1)} s`
 })
 </script>
 
@@ -56,20 +57,20 @@ const seconds = computed(() => {
   <li class="card" :class="{ amiss: isUnexpected(result), fresh: !result }">
     <span class="number tabular">{{ scenario.number }}</span>
     <RouterLink :to="`/theory/${scenario.id}`" :data-card="scenario.id" :tabindex="isCurrent ? 0 : -1">{{
-      localize(scenario.title)
+      translate(scenario.title)
     }}</RouterLink>
-    <span class="question">{{ localize(`questions.${scenario.id}`) }}</span>
+    <span class="question">{{ findLabel(THEORY_QUESTIONS, scenario.id) ?? scenario.id }}</span>
     <p>
       <span v-for="{ half, mark, text, title } of halves" :key="half" class="half" :class="mark" :title="title"
         ><OutcomeMark :outcome="mark" :size-px="13" />{{ text }}</span
       >
       <span v-if="queueIndex === 0" class="running"><Spinner />{{ running }}</span>
       <span v-else-if="result?.failure !== undefined" class="half amiss" :title="result.failure"
-        ><OutcomeMark outcome="amiss" :size-px="13" />{{ localize('failed') }}</span
+        ><OutcomeMark outcome="amiss" :size-px="13" />{{ tr`could not run` }}</span
       >
-      <span v-else-if="queueIndex > 0 || !result">{{ localize(queueIndex > 0 ? 'waits' : 'notRunYet') }}</span>
+      <span v-else-if="queueIndex > 0 || !result">{{ queueIndex > 0 ? tr`waiting` : tr`not run yet` }}</span>
       <span class="time tabular"
-        ><Cpu v-if="needsProcesses(scenario)" :size="12" role="img" :aria-label="localize('onReal')" />{{
+        ><Cpu v-if="needsProcesses(scenario)" :size="12" role="img" :aria-label="tr`On real processes`" />{{
           seconds
         }}</span
       >
@@ -77,7 +78,7 @@ const seconds = computed(() => {
     <span class="run"
       ><IconButton
         size="s"
-        :label="localize('runOne', { title: localize(scenario.title) })"
+        :label="tr`Run “${translate(scenario.title)}”`"
         keys="R"
         :tabindex="isCurrent ? 0 : -1"
         @press="store.run([scenario])"

@@ -11,15 +11,16 @@ import LearnHeading from '../../components/navigation/LearnHeading.vue'
 import { useKeys, useToasts } from '../../composables'
 import { Button, DropdownMenu, EmptyState, Segmented, StateMark, TextInput } from '../../ui'
 import { nextInDirection } from '../../ui/drawing/layout'
+import { labelIn, tr, translate } from '../../ui/i18n'
+import { formatFigure } from './figure'
+import { RESULT_FILTER_LABELS } from './labels'
 import ScenarioCard from './ScenarioCard.vue'
 import OperatorQuestions from './OperatorQuestions.vue'
 import OutcomeMark from './OutcomeMark.vue'
 import { isUnexpected, isVerified, useResults } from './useResults'
-import { useTheoryMessages } from './useTheoryMessages'
 
 const props = defineProps<{ lastId: string | null }>()
 const emit = defineEmits<{ choose: [id: string]; open: [opened: OpenedScenario]; present: [first: Scenario] }>()
-const { localize } = useTheoryMessages()
 const store = useResults()
 const toasts = useToasts()
 const root = useTemplateRef<HTMLElement>('root')
@@ -38,7 +39,7 @@ const found = computed(() => {
   return { all: SCENARIOS, notRun: remaining.value, toLookAt: unexpected.value }[filter.value].filter(
     ({ id, number, title, formula, chapter }) =>
       words.every((word) =>
-        `${id} ${number} ${title.en} ${title['zh-CN']} ${formula} ${localize(CHAPTERS[chapter])}`
+        `${id} ${number} ${title.en} ${title['zh-CN']} ${formula} ${translate(CHAPTERS[chapter])}`
           .toLowerCase()
           .includes(word),
       ),
@@ -49,7 +50,7 @@ const chaptersOf = (among: readonly Scenario[]) =>
     .map(([id, title], at) => ({
       id,
       number: at + 1,
-      title: localize(title),
+      title: translate(title),
       scenarios: among.filter(({ chapter }) => chapter === id),
     }))
     .filter(({ scenarios }) => scenarios.length > 0)
@@ -75,8 +76,8 @@ function submitQuery(): void {
   query.value = ''
 }
 async function openFile(): Promise<void> {
-  const file = await openTextFile(localize('openFile'), ['.json'])
-  if (!file.ok) toasts.fail(localize('notOpened'), file.error)
+  const file = await openTextFile(tr`Open a file`, ['.json'])
+  if (!file.ok) toasts.fail(tr`The file could not be opened`, file.error)
   else if (file.value) emit('open', readFile(file.value.text))
 }
 function present(id = ''): void {
@@ -89,19 +90,19 @@ watch(query, (now, before) => {
 })
 onMounted(() => focus(props.lastId ?? undefined))
 useKeys(
-  () => localize('title'),
+  () => tr`Theory`,
   () => [
     {
       keys: 'ArrowDown',
       shown: 'ArrowUp ArrowDown ArrowLeft ArrowRight',
-      text: localize('walk'),
+      text: tr`Move between cards`,
       run: () => moveFocus('down'),
     },
-    { keys: 'Enter', text: localize('openCard'), shownOnly: true, run: () => undefined },
-    { keys: 'R', text: localize('runCard'), run: () => store.run(focused.value ? [focused.value] : []) },
+    { keys: 'Enter', text: tr`Open the scenario`, shownOnly: true, run: () => undefined },
+    { keys: 'R', text: tr`Run both variants`, run: () => store.run(focused.value ? [focused.value] : []) },
     {
       keys: 'F',
-      text: localize('presentChapter'),
+      text: tr`Present a chapter`,
       run: () => present(SCENARIOS.find(({ chapter }) => chapter === focused.value?.chapter)?.id),
     },
   ],
@@ -122,9 +123,9 @@ useKeys(
   <div ref="root" class="cards">
     <header>
       <LearnHeading />
-      <p class="faint wide intro">{{ localize('intro') }}</p>
+      <p class="faint wide intro">{{ tr`Each statement runs as a scenario, and a checker verifies the result.` }}</p>
       <Button @press="openFile"
-        ><template #icon><FolderOpen :size="14" aria-hidden="true" /></template>{{ localize('openFile') }}</Button
+        ><template #icon><FolderOpen :size="14" aria-hidden="true" /></template>{{ tr`Open a file` }}</Button
       >
       <DropdownMenu
         :entries="
@@ -138,16 +139,16 @@ useKeys(
         <template #trigger
           ><Button
             ><template #icon><Presentation :size="14" aria-hidden="true" /></template
-            >{{ localize('presentChapter') }}</Button
+            >{{ tr`Present a chapter` }}</Button
           ></template
         >
       </DropdownMenu>
       <Button v-if="store.queue.length > 0" @press="store.stop"
-        ><template #icon><Square :size="14" aria-hidden="true" /></template>{{ localize('stop') }}</Button
+        ><template #icon><Square :size="14" aria-hidden="true" /></template>{{ tr`Stop` }}</Button
       >
       <Button v-else @press="store.run(remaining.length > 0 ? remaining : SCENARIOS)">
         <template #icon><Play :size="14" aria-hidden="true" /></template
-        >{{ localize(remaining.length % SCENARIOS.length === 0 ? 'runAll' : 'runLeft') }}
+        >{{ remaining.length % SCENARIOS.length === 0 ? tr`Run all` : tr`Run remaining` }}
       </Button>
     </header>
     <OperatorQuestions @choose="emit('choose', $event)" />
@@ -159,29 +160,36 @@ useKeys(
       />
       <p class="wide" role="status">
         <b v-if="remaining.length < SCENARIOS.length">{{
-          localize('standing', { n: verified.length, all: SCENARIOS.length })
+          tr`${formatFigure(verified.length)} of ${formatFigure(SCENARIOS.length)} verified.`
         }}</b>
         {{
-          unexpected.length > 0 ? localize('amiss', { numbers: unexpected.map(({ number }) => number).join(', ') }) : ''
+          unexpected.length > 0
+            ? tr`Results that differ from the theory: ${unexpected.map(({ number }) => number).join(', ')}.`
+            : ''
         }}
-        {{ remaining.length > 0 ? localize('left', { n: remaining.length }) : '' }}
+        {{ remaining.length > 0 ? tr`Not run yet: ${formatFigure(remaining.length)}.` : '' }}
       </p>
       <Segmented
         v-model="filter"
-        :label="localize('show')"
-        :options="(['all', 'notRun', 'toLookAt'] as const).map((value) => ({ value, text: localize(value) }))"
+        :label="tr`Show`"
+        :options="
+          (['all', 'notRun', 'toLookAt'] as const).map((value) => ({
+            value,
+            text: labelIn(RESULT_FILTER_LABELS, value),
+          }))
+        "
       />
       <div class="find">
         <TextInput
           v-model="query"
           type="search"
-          :label="localize('find')"
-          :placeholder="localize('find')"
+          :label="tr`Search, or paste a link`"
+          :placeholder="tr`Search, or paste a link`"
           @enter="submitQuery"
         />
       </div>
     </div>
-    <EmptyState v-if="found.length === 0" :title="localize('noCard')" />
+    <EmptyState v-if="found.length === 0" :title="tr`No scenario matches.`" />
     <div v-else class="chapters">
       <section v-for="chapter of chaptersOf(found)" :key="chapter.id">
         <h2><span>{{ chapter.number }}</span> {{ chapter.title }}</h2>
@@ -196,10 +204,14 @@ useKeys(
         </ul>
       </section>
       <section class="legend">
-        <h2>{{ localize('legend') }}</h2>
-        <p><OutcomeMark outcome="holds" />{{ localize('legendHolds') }}</p>
-        <p><OutcomeMark outcome="breaks" />{{ localize('legendBreaks') }}</p>
-        <p><Cpu :size="14" aria-hidden="true" />{{ localize('legendReal') }}</p>
+        <h2>{{ tr`How to read a card` }}</h2>
+        <p><OutcomeMark outcome="holds" />{{ tr`With all assumptions in force, the checker found nothing wrong.` }}</p>
+        <p>
+          <OutcomeMark outcome="breaks" />{{
+            tr`One assumption was removed, and the checker found a violation. A checker that never finds one proves nothing.`
+          }}
+        </p>
+        <p><Cpu :size="14" aria-hidden="true" />{{ tr`The scenario starts real processes on this machine.` }}</p>
       </section>
     </div>
   </div>

@@ -9,7 +9,8 @@ import { CHAPTERS } from '#managed/theory/scenario'
 import { saveFile } from '../../bridge/desktop'
 import { useKeys, useToasts } from '../../composables'
 import { Button, CopyButton, IconButton } from '../../ui'
-import { useTheoryMessages } from './useTheoryMessages'
+import { tr, translate } from '../../ui/i18n'
+import { formatFigure } from './figure'
 
 const props = defineProps<{
   scenario: Scenario
@@ -17,7 +18,6 @@ const props = defineProps<{
   slides: { readonly place: number; readonly count: number } | null
 }>()
 const emit = defineEmits<{ choose: [id: string | null]; present: []; move: [by: number]; end: [] }>()
-const { localize } = useTheoryMessages()
 const toasts = useToasts()
 const at = computed(() => props.slides ?? { place: SCENARIOS.indexOf(props.scenario), count: SCENARIOS.length })
 
@@ -28,47 +28,51 @@ function move(by: number): void {
 }
 async function save(): Promise<void> {
   const saved = await saveFile(`${props.scenario.id}.quorate.json`, fileOf(props.shared))
-  if (!saved.ok) toasts.fail(localize('notSaved'), saved.error)
+  if (!saved.ok) toasts.fail(tr`The file could not be saved`, saved.error)
 }
 useKeys(
-  () => localize('title'),
+  () => tr`Theory`,
   () =>
     props.slides
       ? []
       : [
-          { keys: '[', text: localize('previous'), run: () => move(-1) },
-          { keys: ']', text: localize('next'), run: () => move(1) },
-          { keys: 'F', text: localize('present'), run: () => emit('present') },
-          { keys: 'Escape', text: localize('toCards'), run: () => emit('choose', null) },
+          { keys: '[', text: tr`Previous scenario`, run: () => move(-1) },
+          { keys: ']', text: tr`Next scenario`, run: () => move(1) },
+          { keys: 'F', text: tr`Present`, run: () => emit('present') },
+          { keys: 'Escape', text: tr`Back to the cards`, run: () => emit('choose', null) },
         ],
 )
 </script>
 
 <template>
   <header>
-    <span v-if="slides" class="up">{{ localize(CHAPTERS[scenario.chapter]) }}</span>
-    <RouterLink v-else class="up" to="/theory" aria-current="false">{{ localize('title') }}</RouterLink>
+    <span v-if="slides" class="up">{{ translate(CHAPTERS[scenario.chapter]) }}</span>
+    <RouterLink v-else class="up" to="/theory" aria-current="false">{{ tr`Theory` }}</RouterLink>
     <ChevronRight :size="14" class="up" aria-hidden="true" />
-    <h1 :title="localize(scenario.title)">{{ scenario.number }}. {{ localize(scenario.title) }}</h1>
-    <IconButton size="s" :label="localize(slides ? 'slides' : 'previous')" :disabled="at.place === 0" @press="move(-1)"
-      ><ChevronLeft :size="15"
-    /></IconButton>
-    <small class="tabular">{{ localize('placeOf', { n: at.place + 1, all: at.count }) }}</small>
+    <h1 :title="translate(scenario.title)">{{ scenario.number }}. {{ translate(scenario.title) }}</h1>
     <IconButton
       size="s"
-      :label="localize(slides ? 'slides' : 'next')"
+      :label="slides ? tr`Go to the previous or next slide` : tr`Previous scenario`"
+      :disabled="at.place === 0"
+      @press="move(-1)"
+      ><ChevronLeft :size="15"
+    /></IconButton>
+    <small class="tabular">{{ tr`${formatFigure(at.place + 1)} of ${formatFigure(at.count)}` }}</small>
+    <IconButton
+      size="s"
+      :label="slides ? tr`Go to the previous or next slide` : tr`Next scenario`"
       :disabled="at.place === at.count - 1"
       @press="move(1)"
       ><ChevronRight :size="15"
     /></IconButton>
-    <IconButton v-if="slides" :label="localize('endPresenting')" keys="Escape" @press="emit('end')"
+    <IconButton v-if="slides" :label="tr`End the presentation`" keys="Escape" @press="emit('end')"
       ><X :size="16"
     /></IconButton>
     <template v-else>
-      <CopyButton :text="() => linkOf(shared)" :label="localize('copyLink')" />
-      <IconButton :label="localize('saveFile')" @press="save"><Download :size="15" /></IconButton>
+      <CopyButton :text="() => linkOf(shared)" :label="tr`Copy the link`" />
+      <IconButton :label="tr`Save as a file`" @press="save"><Download :size="15" /></IconButton>
       <Button size="s" @press="emit('present')"
-        ><template #icon><Presentation :size="13" aria-hidden="true" /></template>{{ localize('present') }}</Button
+        ><template #icon><Presentation :size="13" aria-hidden="true" /></template>{{ tr`Present` }}</Button
       >
     </template>
   </header>

@@ -8,6 +8,7 @@ import { normaliseSettings, settingsOf } from '#managed/theory/settings'
 import { useKeys } from '../../composables'
 import PlaybackControls from '../../components/simulation/PlaybackControls.vue'
 import { Button, LoadingState, Notice } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
 import Assumptions from './Assumptions.vue'
 import Explanation from './Explanation.vue'
 import ForkTools from './ForkTools.vue'
@@ -21,11 +22,9 @@ import type { Slide } from './usePresentation'
 import { useResults } from './useResults'
 import { useRun, type Fork } from './useRun'
 import VerdictPanel from './VerdictPanel.vue'
-import { useTheoryMessages } from './useTheoryMessages'
 
 const props = defineProps<{ scenario: Scenario; shared: SharedScenario; isFresh: boolean; slide: Slide | null }>()
 const emit = defineEmits<{ change: [shared: SharedScenario] }>()
-const { localize } = useTheoryMessages()
 /** Random seeds are short enough to be read aloud. */
 const RANDOM_SEED_MAX = 99_999
 const store = useResults()
@@ -92,15 +91,17 @@ const switchToProcesses = revealing(() => {
 })
 const offeredKeys = computed(() =>
   [
-    ...(isReal.value ? [] : [localize('filmKeys')]),
-    ...(isReal.value || canBeReal.value ? [localize('realKey')] : []),
+    ...(isReal.value ? [] : [tr`Space plays · N steps · S another seed`]),
+    ...(isReal.value || canBeReal.value ? [tr`R real processes`] : []),
   ].join(' · '),
 )
 const guessText = computed(() => {
   const { options, answer: right } = props.scenario.guess
   const [guess, truth] = [options[guessed.value ?? -1], options[right]]
   return guess && truth
-    ? localize(guess === truth ? 'guessedRight' : 'guessedWrong', { guess: localize(guess), answer: localize(truth) })
+    ? guess === truth
+      ? tr`You guessed right: ${translate(truth)}`
+      : tr`You guessed “${translate(guess)}”. The answer: ${translate(truth)}`
     : null
 })
 
@@ -131,21 +132,21 @@ watch([run, isResultHidden], () => {
   if (ran && forks.length === 0) store.note(scenario.id, ran, verdict)
 })
 useKeys(
-  () => localize('title'),
-  () => [{ keys: 'B', text: localize('otherHalf'), run: revealing(toggleVariant) }],
+  () => tr`Theory`,
+  () => [{ keys: 'B', text: tr`Break it, or restore the assumptions`, run: revealing(toggleVariant) }],
 )
 useKeys(
-  () => localize('title'),
+  () => tr`Theory`,
   () =>
     isReal.value
       ? []
       : [
-          { keys: 'Space', text: localize('play'), run: () => (isPlaying.value ? playback.pause() : play()) },
+          { keys: 'Space', text: tr`Play or pause`, run: () => (isPlaying.value ? playback.pause() : play()) },
           ...(props.slide
             ? []
-            : [{ keys: 'ArrowRight', shown: 'ArrowLeft ArrowRight', text: localize('step'), run: step }]),
-          { keys: 'S', text: localize('anotherSeed'), run: anotherSeed },
-          ...(canBeReal.value ? [{ keys: 'R', text: localize('runOnReal'), run: switchToProcesses }] : []),
+            : [{ keys: 'ArrowRight', shown: 'ArrowLeft ArrowRight', text: tr`Step back or forward`, run: step }]),
+          { keys: 'S', text: tr`Another seed`, run: anotherSeed },
+          ...(canBeReal.value ? [{ keys: 'R', text: tr`Run it on real processes`, run: switchToProcesses }] : []),
         ],
 )
 useKeys('', () =>
@@ -165,7 +166,7 @@ useKeys('', () =>
     <div class="left">
       <Explanation class="text" :scenario="scenario" :slide="slide" />
       <Assumptions :scenario="scenario" :settings="shared.settings" @change="change" @turn="toggleVariant" />
-      <small v-if="slide">{{ localize('slideKeys', { keys: offeredKeys }) }}</small>
+      <small v-if="slide">{{ tr`← → slides · ${offeredKeys} · Tab assumptions · Esc ends` }}</small>
     </div>
     <div v-if="isReal" class="right">
       <ProcessRun
@@ -202,7 +203,7 @@ useKeys('', () =>
         />
         <div class="more">
           <Button size="s" @press="anotherSeed"
-            ><template #icon><Dices :size="14" aria-hidden="true" /></template>{{ localize('anotherSeed') }}</Button
+            ><template #icon><Dices :size="14" aria-hidden="true" /></template>{{ tr`Another seed` }}</Button
           >
           <Button
             v-if="run?.endMs"
@@ -212,15 +213,19 @@ useKeys('', () =>
               playback.pause();
               isForking = !isForking
             "
-            ><template #icon><GitFork :size="14" aria-hidden="true" /></template>{{ localize('fork') }}</Button
+            ><template #icon><GitFork :size="14" aria-hidden="true" /></template>{{ tr`Fork` }}</Button
           >
           <Button
             v-if="scenario.real"
             size="s"
             :disabled="!canBeReal"
-            :title="localize(canBeReal ? 'realHint' : 'notOnReal')"
+            :title="
+              canBeReal
+                ? tr`A cluster will be started in a temporary directory on this machine, and removed afterwards.`
+                : tr`With these assumptions, the scenario can only run in the simulator.`
+            "
             @press="switchToProcesses"
-            ><template #icon><Cpu :size="14" aria-hidden="true" /></template>{{ localize('onReal') }}</Button
+            ><template #icon><Cpu :size="14" aria-hidden="true" /></template>{{ tr`On real processes` }}</Button
           >
         </div>
       </div>
@@ -235,9 +240,9 @@ useKeys('', () =>
       />
       <div class="stage">
         <RunSides v-if="run" :run="run" :frames="frames" :now-ms="nowMs" :is-veiled="isResultHidden" @seek="seek" />
-        <LoadingState v-else-if="failure === null" :rows="5" :text="localize('working')" />
+        <LoadingState v-else-if="failure === null" :rows="5" :text="tr`Running…`" />
       </div>
-      <Notice v-if="failure !== null" severity="critical">{{ localize('broke', { message: failure }) }}</Notice>
+      <Notice v-if="failure !== null" severity="critical">{{ tr`The run failed: ${failure}` }}</Notice>
       <Guess
         v-else-if="isResultHidden && slide?.kind !== 'text'"
         :guess="scenario.guess"

@@ -7,12 +7,12 @@ import { onScopeDispose, ref, shallowRef } from 'vue'
 import { Search } from 'lucide-vue-next'
 import type { Scenario, Verdict } from '#managed/theory'
 import { Button, Progress } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
+import { formatFigure } from './figure'
 import { useResults } from './useResults'
-import { useTheoryMessages } from './useTheoryMessages'
 import { messageOf, ScenarioWorkerClient } from './scenario-worker-client'
 
 const props = defineProps<{ scenario: Scenario; seed: number }>()
-const { localize } = useTheoryMessages()
 const store = useResults()
 const worker = new ScenarioWorkerClient()
 const verdict = shallowRef<Verdict | null>(null)
@@ -43,30 +43,25 @@ defineExpose({ start })
 </script>
 
 <template>
-  <section class="search" :aria-label="localize('search')" tabindex="0">
+  <section class="search" :aria-label="tr`Can it be broken?`" tabindex="0">
     <header>
-      <h2>{{ localize('search') }}</h2>
+      <h2>{{ tr`Can it be broken?` }}</h2>
       <Button size="s" @press="isRunning ? stop() : start()"
         ><template #icon><Search v-if="!isRunning" :size="13" aria-hidden="true" /></template
-        >{{ localize(isRunning ? 'cancel' : 'searchStart') }}</Button
+        >{{ isRunning ? tr`Cancel` : tr`Search` }}</Button
       >
     </header>
-    <Progress
-      v-if="isRunning"
-      :label="localize('searchStart')"
-      :value="verdict?.runs ?? null"
-      :max="verdict?.runsMax ?? 1"
-    />
-    <p v-if="failure !== null" role="alert">{{ localize('broke', { message: failure }) }}</p>
-    <p v-else-if="!verdict">{{ localize(scenario.breaks.says) }}</p>
+    <Progress v-if="isRunning" :label="tr`Search`" :value="verdict?.runs ?? null" :max="verdict?.runsMax ?? 1" />
+    <p v-if="failure !== null" role="alert">{{ tr`The run failed: ${failure}` }}</p>
+    <p v-else-if="!verdict">{{ translate(scenario.breaks.says) }}</p>
     <template v-else>
       <p :role="isRunning ? undefined : 'status'">
         {{
           verdict.outcome === 'holds'
-            ? localize('searched', { n: verdict.runs, all: verdict.runsMax })
-            : localize(verdict.sentence)
+            ? tr`No counterexample in ${formatFigure(verdict.runs)} of ${formatFigure(verdict.runsMax)} runs.`
+            : translate(verdict.sentence)
         }}
-        {{ isRunning || verdict.isDone ? '' : localize('searchCancelled') }}
+        {{ isRunning || verdict.isDone ? '' : tr`Cancelled.` }}
       </p>
       <ul>
         <li
@@ -74,7 +69,7 @@ defineExpose({ start })
           :key="label.en"
           :style="{ '--share': `${(100 * runs) / verdict.runs}%` }"
         >
-          {{ localize(label) }}<b class="tabular">{{ runs }}</b>
+          {{ translate(label) }}<b class="tabular">{{ runs }}</b>
         </li>
       </ul>
     </template>

@@ -1,20 +1,17 @@
 <script setup lang="ts">
 /** One side of a run: the cluster, the scenario's picture, the clients' requests, and each checker's finding. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import EventList from '../../components/simulation/EventList.vue'
-import { formatVirtualTime, eventPhrase, translatePhrase } from '../../composables/simulation/event-messages'
+import { formatVirtualTime, eventText } from '../../composables/simulation/event-messages'
 import RunDrawing from '../../components/simulation/RunDrawing.vue'
+import { tr, translate } from '../../ui/i18n'
 import OutcomeMark from './OutcomeMark.vue'
 import { PICTURES } from './pictures'
 import type { PictureProps } from './pictures/props'
 import RequestStrip from './RequestStrip.vue'
-import { useTheoryMessages } from './useTheoryMessages'
 
 const props = defineProps<{ shown: PictureProps; isVeiled: boolean; isAlone: boolean; seed: number }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
-const { t } = useI18n()
-const { localize } = useTheoryMessages()
 const MARKS = { kept: 'holds', broken: 'breaks', undecided: 'undecided' } as const
 const selected = ref<string | null>(null)
 const replay = computed(() => props.shown.replay)
@@ -36,22 +33,20 @@ const findings = computed(() =>
 const latest = computed(() => {
   const { events = [], plan } = replay.value?.frame ?? {}
   const event = events.findLast(({ kind }) => kind !== 'violated')
-  return event && plan
-    ? `${formatVirtualTime(event.atMs)} ${translatePhrase(eventPhrase(event, plan.protocol), t)}`
-    : ''
+  return event && plan ? `${formatVirtualTime(event.atMs)} ${eventText(event, plan.protocol)}` : ''
 })
 </script>
 
 <template>
-  <section class="side" :aria-label="localize(shown.side.title)">
+  <section class="side" :aria-label="translate(shown.side.title)">
     <header>
-      <h2>{{ localize(shown.side.title) }}</h2>
-      <span v-if="!shown.side.real" class="faint seed">{{ localize('seed', { n: String(seed) }) }}</span
+      <h2>{{ translate(shown.side.title) }}</h2>
+      <span v-if="!shown.side.real" class="faint seed">{{ tr`seed ${String(seed)}` }}</span
       ><small class="tabular" :title="latest">{{ latest }}</small>
     </header>
     <ul v-if="!isVeiled" class="findings">
-      <li v-for="({ outcome, label, clause }, at) of findings" :key="at" :class="outcome" :title="localize(clause)">
-        <OutcomeMark :outcome="MARKS[outcome]" :size-px="13" />{{ localize(label) }}
+      <li v-for="({ outcome, label, clause }, at) of findings" :key="at" :class="outcome" :title="translate(clause)">
+        <OutcomeMark :outcome="MARKS[outcome]" :size-px="13" />{{ translate(label) }}
       </li>
     </ul>
     <div class="parts" :class="{ beside: isAlone }">

@@ -5,9 +5,10 @@ import type { Verdict } from '#managed/theory'
 import HistoryDrawing from '../../components/history/HistoryDrawing.vue'
 import { formatVirtualTime } from '../../composables/simulation/event-messages'
 import { Spinner } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
+import { formatFigure } from './figure'
 import { drawnRequests } from './model'
 import OutcomeMark from './OutcomeMark.vue'
-import { useTheoryMessages } from './useTheoryMessages'
 
 const props = defineProps<{
   verdict: Verdict | null
@@ -16,7 +17,6 @@ const props = defineProps<{
   isOld?: boolean
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
-const { localize } = useTheoryMessages()
 const reason = computed(() => props.verdict?.reason)
 const hasTimes = computed(() => reason.value?.kind === 'trace' && reason.value.steps.some(({ atMs }) => atMs !== null))
 const requests = computed(() =>
@@ -28,7 +28,7 @@ const requests = computed(() =>
   <section
     class="verdict"
     :class="progress || isOld ? 'old' : verdict?.outcome"
-    :aria-label="localize('verdict')"
+    :aria-label="tr`Verdict`"
     :aria-busy="progress !== null"
     tabindex="0"
   >
@@ -37,9 +37,9 @@ const requests = computed(() =>
         ><Spinner v-if="progress || !verdict" /><OutcomeMark v-else :outcome="verdict.outcome" :size-px="18"
       /></span>
       <span
-        >{{ verdict ? localize(verdict.sentence) : localize('working') }}
+        >{{ verdict ? translate(verdict.sentence) : tr`Running…` }}
         <small v-if="progress && progress.runs > 0">{{
-          localize('runOf', { n: progress.runs, all: progress.runsMax })
+          tr`run ${formatFigure(progress.runs)} of ${formatFigure(progress.runsMax)}`
         }}</small></span
       >
     </p>
@@ -55,14 +55,14 @@ const requests = computed(() =>
       v-else-if="reason?.kind === 'trace'"
       class="reason"
       :class="{ timed: hasTimes }"
-      :aria-label="localize('reason')"
+      :aria-label="tr`Minimal counterexample`"
     >
       <li v-for="({ atMs, text }, at) of reason.steps" :key="at">
         <button
           v-if="atMs !== null && canSeek"
           type="button"
           class="when tabular"
-          :title="localize('goThere')"
+          :title="tr`Show this moment`"
           @click="emit('seek', atMs)"
         >
           {{ formatVirtualTime(atMs) }}
@@ -70,7 +70,7 @@ const requests = computed(() =>
         <span v-else class="when tabular">{{
           atMs !== null ? formatVirtualTime(atMs) : hasTimes ? '' : `${at + 1}.`
         }}</span>
-        {{ localize(text) }}
+        {{ translate(text) }}
       </li>
     </ol>
   </section>

@@ -1,13 +1,11 @@
 /** Adds the scenarios to the command palette. They are loaded when it first opens. */
 import { shallowRef, watch, type Ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { Scenario } from '#managed/theory'
-import { useCommands, useTranslation } from '../../composables'
+import { useCommands } from '../../composables'
+import { tr, translate } from '../../ui/i18n'
 
 export function useScenarioCommands(isPaletteOpen: Ref<boolean>): void {
-  const { t } = useI18n()
-  const translate = useTranslation()
   const router = useRouter()
   const scenarios = shallowRef<readonly Scenario[]>([])
   watch(
@@ -22,7 +20,7 @@ export function useScenarioCommands(isPaletteOpen: Ref<boolean>): void {
     scenarios.value.map(({ id, title }) => ({
       id: `theory.${id}`,
       text: translate(title),
-      group: t('shell.rail.theory'),
+      group: tr`Theory`,
       words: id,
       ranksLast: true,
       run: () => void router.push(`/theory/${id}`),

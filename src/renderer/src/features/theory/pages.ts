@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
@@ -6,7 +7,7 @@ export default {
       path: '/theory/:id(.*)?',
       name: 'theory',
       component: () => import('./Page.vue'),
-      meta: { title: 'shell.rail.theory', ownTime: true, ownAddress: true },
+      meta: { title: t`Theory`, ownTime: true, ownAddress: true },
     },
     { path: '/learn', redirect: '/theory' },
   ],

@@ -1,17 +1,16 @@
 <script setup lang="ts">
 /** Actions for an unreachable member of an attached cluster. None of them changes the member itself. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { NodeObservation } from '#core/observation'
 import { useAccess, useClusters, useConsole, useEngines, useRequest, useToasts } from '../../composables'
 import AddEndpointDialog from '../../components/engines/AddEndpointDialog.vue'
 import FailureAdvice from '../../components/engines/FailureAdvice.vue'
 import { Button } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ observation: NodeObservation }>()
 const access = useAccess()
-const { t } = useI18n()
 const router = useRouter()
 const client = useConsole()
 const clusters = useClusters()
@@ -28,7 +27,7 @@ const {
 } = useRequest(async () => {
   const { clusterId, nodeId, name } = props.observation
   const result = await client.call('engines.forget', { clusterId, nodeId })
-  if (result.ok) toasts.show(t('attach.member.removed', { name }))
+  if (result.ok) toasts.show(tr`${name} was removed from the list`)
   return result
 })
 </script>
@@ -42,13 +41,13 @@ const {
       v-if="observation.reachability === 'auth-failed' && !isDeclared && access.canAll('admin')"
       size="s"
       @press="router.push({ name: 'credentials', params: { clusterId: observation.clusterId } })"
-      >{{ t('shell.menu.credentials') }}</Button
+      >{{ tr`Edit connection` }}</Button
     >
     <Button v-if="!isDeclared && access.canAll('admin')" size="s" @press="isAdding = true">{{
-      t('attach.member.other')
+      tr`Use another address`
     }}</Button>
     <Button v-if="engine.forgetsMembers" size="s" variant="danger" :busy="busy" @press="forget()">{{
-      t('attach.member.remove')
+      tr`Remove from the list`
     }}</Button>
     <FailureAdvice v-if="failure" role="alert" :failure="failure" />
     <AddEndpointDialog v-if="isAdding" :cluster-id="observation.clusterId" @close="isAdding = false" />

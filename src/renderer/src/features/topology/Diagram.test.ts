@@ -1,8 +1,6 @@
 import { mount } from '@vue/test-utils'
 import { expect, onTestFinished, test } from 'vitest'
-import { createI18n } from 'vue-i18n'
 import Diagram from './Diagram.vue'
-import en from './messages.en'
 import type { Card } from './useCards'
 
 function diagramOf(count: number) {
@@ -26,7 +24,6 @@ function diagramOf(count: number) {
   }))
   const diagram = mount(Diagram, {
     props: { cards, width: 760, height: 400, selected: null, found: null },
-    global: { plugins: [createI18n({ legacy: false, locale: 'en', messages: { en } })] },
     attachTo: document.body,
   })
   onTestFinished(() => diagram.unmount())

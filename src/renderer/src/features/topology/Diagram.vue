@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** Members as cards within their zones or shards, with an arrow from each source. */
 import { computed, shallowReactive, shallowRef, useTemplateRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useStable } from '../../composables/moments/useStable'
 import { DIRECTIONS } from '../../ui/drawing/keyboard'
 import { nextInDirection } from '../../ui/drawing/layout'
+import { tr } from '../../ui/i18n'
 import { layOut, PADDING, type Box } from './layout'
 import MemberCard from './MemberCard.vue'
 import type { Card } from './useCards'
@@ -33,7 +33,6 @@ const ALWAYS_FULL_MAX = 7
 /** Beyond this, the healthy replicas of a frame are folded into one card. */
 const UNFOLDED_MAX = 24
 const FOLD = '\nfold '
-const { t } = useI18n()
 const clamp = (least: number, value: number, most: number): number => Math.floor(Math.max(least, Math.min(value, most)))
 
 const unfolded = shallowReactive(new Set<string>())
@@ -144,7 +143,7 @@ function unfold(id: string): void {
     ref="root"
     class="diagram"
     role="group"
-    :aria-label="t('topology.drawingLabel')"
+    :aria-label="tr`Members and the links between them. Arrow keys move between members, Enter opens one.`"
     :style="{ width: `${layout.width}px`, height: `${layout.height}px` }"
     @keydown="onKey"
   >
@@ -170,7 +169,7 @@ function unfold(id: string): void {
         @click="emit('selectLink', card.sourceId, id)"
         @contextmenu="emit('linkMenu', card.sourceId, id)"
       >
-        {{ card.mode }} <b v-if="card.lag" class="tabular">{{ t('topology.card.lag', { lag: card.lag }) }}</b>
+        {{ card.mode }} <b v-if="card.lag" class="tabular">{{ tr`lag ${card.lag}` }}</b>
       </button>
     </template>
     <template v-for="{ id, card, style } of placed" :key="id">
@@ -196,7 +195,7 @@ function unfold(id: string): void {
         @focus="focused = id"
         @click="unfold(id)"
       >
-        {{ t('topology.card.folded', { n: members.find((each) => each.id === id)?.count }) }}
+        {{ tr`Show ${members.find((each) => each.id === id)?.count ?? ''} healthy members` }}
       </button>
     </template>
   </div>

@@ -1,12 +1,13 @@
 <script setup lang="ts">
 /** One link in both directions, as measured by each end, with buttons to cut and restore it. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isUnknown, knownOr } from '#core/observation'
 import type { TopologyLink } from '#core/observe/types'
 import { useFormat } from '../../composables'
 import { Button } from '../../ui'
 import { kindText, ratesOf, rttText } from '../../composables/drawing/drawing'
+import { LINK_STATE_LABELS } from '../../composables/labels/members'
+import { labelIn, locale, tr } from '../../ui/i18n'
 
 const props = defineProps<{
   from: string
@@ -18,7 +19,6 @@ const props = defineProps<{
   busy: boolean
 }>()
 const emit = defineEmits<{ cut: [from: string, to: string, bothWays: boolean]; restore: [from: string, to: string] }>()
-const { t, locale } = useI18n()
 const format = useFormat()
 const directions = computed(() =>
   [
@@ -36,29 +36,29 @@ const directions = computed(() =>
   <div class="detail">
     <section v-for="{ from: a, to: b, link } of directions" :key="a">
       <h3>{{ nameOf(a) }} → {{ nameOf(b) }}</h3>
-      <p v-if="!link" class="faint">{{ t('topology.linkUnseen') }}</p>
+      <p v-if="!link" class="faint">{{ tr`This direction is not measured.` }}</p>
       <dl v-else>
-        <dt>{{ t('topology.columns.state') }}</dt>
-        <dd :class="link.state">{{ t(`drawing.linkState.${link.state}`) }}</dd>
-        <dt>{{ t('topology.columns.rtt') }}</dt>
+        <dt>{{ tr`State` }}</dt>
+        <dd :class="link.state">{{ labelIn(LINK_STATE_LABELS, link.state) }}</dd>
+        <dt>{{ tr`RTT` }}</dt>
         <dd>{{ rttText(link.rttMs, locale) ?? '–' }}</dd>
-        <dt>{{ t('topology.columns.bytes') }}</dt>
+        <dt>{{ tr`Traffic` }}</dt>
         <dd>{{ isUnknown(link.bytesPerSecond) ? '–' : `${format.bytes(link.bytesPerSecond)}/s` }}</dd>
         <template v-if="link.keyExchange !== undefined">
-          <dt>{{ t('topology.keyExchange.label') }}</dt>
-          <dd>{{ knownOr(link.keyExchange, t('topology.keyExchange.unknown')) ?? t('topology.keyExchange.local') }}</dd>
+          <dt>{{ tr`Key exchange` }}</dt>
+          <dd>{{ knownOr(link.keyExchange, tr`Unknown (not reported by the runtime)`) ?? tr`None (local socket)` }}</dd>
         </template>
         <template v-for="rate of ratesOf(link)" :key="rate.kind"
-          ><dt>{{ kindText(rate.kind, t) }}</dt>
+          ><dt>{{ kindText(rate.kind) }}</dt>
           <dd>{{ format.number(rate.perSecond, rate.perSecond < 10 ? 1 : 0) }}/s</dd></template
         >
       </dl>
       <div v-if="canAct" class="actions">
         <Button v-if="cut.has(`${a}>${b}`)" size="s" :busy="busy" @press="emit('restore', a, b)">{{
-          t('sandbox.actions.restore')
+          tr`Restore the link`
         }}</Button>
         <Button v-else size="s" variant="danger" :busy="busy" @press="emit('cut', a, b, false)">{{
-          t('sandbox.actions.cutOne')
+          tr`Cut this direction`
         }}</Button>
       </div>
     </section>
@@ -67,7 +67,7 @@ const directions = computed(() =>
       variant="danger"
       :busy="busy"
       @press="emit('cut', from, to, true)"
-      >{{ t('sandbox.actions.cutBoth') }}</Button
+      >{{ tr`Cut both directions` }}</Button
     >
   </div>
 </template>

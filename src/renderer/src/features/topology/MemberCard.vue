@@ -1,12 +1,11 @@
 <script setup lang="ts">
 /** A member of the diagram. A compact card has its mode and lag in place of its values. */
-import { useI18n } from 'vue-i18n'
 import { Crown, Database } from 'lucide-vue-next'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
+import { tr } from '../../ui/i18n'
 import type { Card } from './useCards'
 
 defineProps<{ card: Card; isCompact: boolean }>()
-const { t } = useI18n()
 </script>
 
 <template>
@@ -29,7 +28,7 @@ const { t } = useI18n()
         <small v-if="!isCompact && !card.isStateLong" class="epoch cut" :title="card.epoch">{{ card.epoch }}</small>
       </span>
       <small v-if="isCompact && !card.isStateLong && (card.mode || card.lag)" class="wide">{{
-        [card.mode, card.lag && t('topology.card.lag', { lag: card.lag })].filter(Boolean).join(' · ')
+        [card.mode, card.lag && tr`lag ${card.lag}`].filter(Boolean).join(' · ')
       }}</small>
       <template
         v-for="{ label, value, isCode } of card.rows.slice(0, isCompact ? Number(!card.isStateLong) : undefined)"

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Charts of the engine's key metrics. A title opens that chart under All metrics. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { memberMetricOf } from '#core/observation'
 import { useClusterMoment, useDerivation, useTime } from '../../composables'
 import { useMarks } from '../../composables/charts/useMarks'
@@ -12,13 +11,13 @@ import { useMemberMetrics, useMetricFormatter, useReportedRows } from '../../com
 import { useTerms } from '../../composables/state/useTerms'
 import MemberLegend from '../../components/charts/MemberLegend.vue'
 import MetricChart from '../../components/charts/MetricChart.vue'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ clusterId: string; count: number }>()
 const KEY_METRICS = ['requests-per-second', 'commit-p99-ms', 'flush-p99-ms', 'storage-bytes']
 const LINES_MAX = 9
 /** The refresh interval of the charts of a healthy cluster with no requests, once they have data. */
 const IDLE_EVERY_MS = 15_000
-const { t } = useI18n()
 const time = useTime()
 const { titleOf, hintOf } = useMetricFormatter(props.clusterId)
 const { moment } = useClusterMoment(props.clusterId)
@@ -57,7 +56,7 @@ const charts = computed(() => metrics.chartsOf(null))
 </script>
 
 <template>
-  <section :aria-label="t('health.title')">
+  <section :aria-label="tr`Member health`">
     <div class="tiles">
       <MetricChart
         v-for="chart of charts"
@@ -76,7 +75,7 @@ const charts = computed(() => metrics.chartsOf(null))
     </div>
     <div class="key">
       <small v-if="charted.length < members.length">{{
-        t('many.charted', { n: charted.length, all: members.length })
+        tr`Lines: ${charted.length} of ${members.length} members`
       }}</small>
       <MemberLegend v-model="highlighted" :members="charted" />
     </div>

@@ -1,19 +1,27 @@
 <script setup lang="ts">
 /** Details of one member: each reported value with its source and age, its links, and the available actions. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { textOf } from '#core/base'
 import { isUnknown, offeredAddressOf, type GroupObservation, type NodeObservation } from '#core/observation'
 import type { TopologyLink, TopologyNode } from '#core/observe/types'
 import type { NodeProcessState } from '#contract/managed'
-import { useTranslation, useFormat } from '../../composables'
+import { useFormat } from '../../composables'
 import { kindText, ratesOf, roleTextOf, rttText } from '../../composables/drawing/drawing'
 import { actionsFor, isDestructive, type NodeAction } from '../../composables/managed/actions'
 import { AgeText, Badge, Button, ReportedValue, CopyButton, StaleBadge } from '../../ui'
 import { useTerms } from '../../composables/state/useTerms'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import OperateMenu from '../../components/operations/OperateMenu.vue'
+import { MEMBER_ACTION_LABELS } from '../../composables/labels/managed'
+import {
+  JOINT_VOTE_LABELS,
+  LINK_STATE_LABELS,
+  REACHABILITY_LABELS,
+  reportedFieldLabels,
+} from '../../composables/labels/members'
+import { findLabel, labelIn, locale, tr, translate } from '../../ui/i18n'
 import AttachedMember from './AttachedMember.vue'
+import { MEMBER_EXTRA_LABELS, TOPOLOGY_PATH_LABELS } from './labels'
 import TlsChange from './TlsChange.vue'
 import MemberLinks from './MemberLinks.vue'
 import { extraName, reportedFieldsOf } from './model'
@@ -37,9 +45,6 @@ const props = defineProps<{
   busy: boolean
 }>()
 const emit = defineEmits<{ act: [action: NodeAction]; selectLink: [from: string, to: string] }>()
-const i18n = useI18n()
-const translate = useTranslation()
-const { t, locale } = i18n
 const format = useFormat()
 
 const processes = computed(() => new Map(props.process ? [[props.node.id, props.process]] : []))
@@ -58,15 +63,16 @@ const groups = computed(() =>
       .filter(({ value }) => !isUnknown(value) || !['not-supported', 'not-reported'].includes(value.unknown)),
   })),
 )
-function labelOf(key: string, { fence, rule, role }: GroupObservation): string {
+function labelOf(
+  key: 'leader' | keyof ReturnType<typeof reportedFieldLabels>,
+  { fence, rule, role }: GroupObservation,
+): string {
   if (key === 'epoch' && !isUnknown(fence)) return terms.epoch(fence.kind)
   const { stages } = terms.own.value
   if (stages && (key === 'persisted' || key === 'applied')) return translate(stages[key])
   if (key !== 'leader')
-    return t(`topology.said.${key}`, {
-      position: terms.own.value.position ? terms.position.value : t('topology.said.entry'),
-    })
-  return rule !== 'primary' ? terms.role('leader') : role === 'primary' ? terms.role(role) : t('topology.card.sources')
+    return labelIn(reportedFieldLabels(terms.own.value.position ? terms.position.value : tr`entry`), key)
+  return rule !== 'primary' ? terms.role('leader') : role === 'primary' ? terms.role(role) : tr`Follows`
 }
 const actions = computed(() => (props.process ? actionsFor(props.process) : []))
 const claimOf = (
@@ -81,14 +87,14 @@ const formatClaim = (key: string, value: string): string =>
     : key !== 'epoch' && /^\d+$/.test(value)
       ? format.value.number(BigInt(value))
       : value === '∅'
-        ? t('topology.said.nobody')
+        ? tr`none`
         : value
 const storage = computed(() => {
   const used = report.value?.storage.usedBytes
   return used === undefined || isUnknown(used) ? null : format.value.bytes(used)
 })
 function extraText(key: string, value: string | number | bigint | boolean): string {
-  if (typeof value === 'boolean') return t(value ? 'member.yes' : 'member.no')
+  if (typeof value === 'boolean') return value ? tr`yes` : tr`no`
   if (typeof value !== 'number') return String(value)
   return key.endsWith('Ms')
     ? format.value.milliseconds(value)
@@ -97,9 +103,9 @@ function extraText(key: string, value: string | number | bigint | boolean): stri
       : format.value.number(value, 2)
 }
 const clientAddress = computed(() => offeredAddressOf(props.observation))
-const extraLabel = (key: string): string | null => (i18n.te(`member.extras.${key}`) ? t(`member.extras.${key}`) : null)
+const extraLabel = (key: string): string | null => findLabel(MEMBER_EXTRA_LABELS, key) ?? null
 const extras = computed(() => [
-  { name: t('member.id'), text: props.node.id, isId: true },
+  { name: tr`Member ID`, text: props.node.id, isId: true },
   ...Object.entries(report.value?.extras ?? {})
     .filter(([, value]) => value !== '')
     .map(([key, value]) => ({
@@ -116,31 +122,24 @@ const extras = computed(() => [
       <div>
         <p class="role">
           <ConditionMark v-if="card" badge :condition="card.condition">{{ card.state }}</ConditionMark>
-          {{ card?.role ?? roleTextOf(node, processes, terms.t) }}
+          {{ card?.role ?? roleTextOf(node, processes, terms.role) }}
           <Badge v-if="node.half || !(node.voter || node.joining)" outline>{{
-            t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter')
+            node.half ? labelIn(JOINT_VOTE_LABELS, node.half) : tr`non-voting`
           }}</Badge>
         </p>
         <p class="mono faint">
           <template v-if="host !== null">{{ host }} · </template>{{ node.endpoint }}
-          <CopyButton
-            v-if="node.endpoint !== ''"
-            bare
-            :text="node.endpoint"
-            :label="t('member.copy', { what: t('topology.columns.endpoint') })"
-          />
+          <CopyButton v-if="node.endpoint !== ''" bare :text="node.endpoint" :label="tr`Copy: ${tr`Endpoint`}`" />
         </p>
         <p v-if="clientAddress" class="faint">
-          {{ t('clientAddress.title') }} <span class="mono">{{ clientAddress }}</span>
-          <CopyButton bare :text="clientAddress" :label="t('member.copy', { what: t('clientAddress.title') })" />
+          {{ tr`Client endpoint` }} <span class="mono">{{ clientAddress }}</span>
+          <CopyButton bare :text="clientAddress" :label="tr`Copy: ${tr`Client endpoint`}`" />
         </p>
         <p v-if="observation" class="faint">
           {{
-            t(
-              node.endpoint === '' && observation.source.endpoint === ''
-                ? 'topology.notPolled'
-                : `topology.paths.${observation.source.path}`,
-            )
+            node.endpoint === '' && observation.source.endpoint === ''
+              ? tr`not polled: it has no address`
+              : labelIn(TOPOLOGY_PATH_LABELS, observation.source.path)
           }}
           · <StaleBadge v-if="node.stale" :at-ms="observation.atMs" :now-ms="viewMs" /><AgeText
             v-else
@@ -151,12 +150,12 @@ const extras = computed(() => [
       </div>
     </header>
     <MemberLinks :cluster-id="clusterId" :node-id="node.id" />
-    <p v-if="card?.firstCopy">{{ t('topology.card.firstCopy') }} · {{ card.firstCopy }}</p>
+    <p v-if="card?.firstCopy">{{ tr`First copy` }} · {{ card.firstCopy }}</p>
     <p v-else-if="observation && observation.reachability !== 'ok' && !node.plannedStop" class="reason">
-      {{ t(`topology.reachability.${observation.reachability}`)
+      {{ labelIn(REACHABILITY_LABELS, observation.reachability)
       }}<span v-if="observation.reason" class="said">{{ translate(textOf(observation, 'reason')) }}</span>
     </p>
-    <p v-if="!observation" class="reason">{{ t('topology.neverHeard') }}</p>
+    <p v-if="!observation" class="reason">{{ tr`Not seen since the console started.` }}</p>
     <div v-if="viewMs === null" class="q-row">
       <RestoreButton :cluster-id="clusterId" :node="node" /><OperateMenu :cluster-id="clusterId" :member="node" />
     </div>
@@ -171,12 +170,7 @@ const extras = computed(() => [
       :key="node.id"
       :observation="observation"
     />
-    <div
-      v-if="actions.length"
-      class="actions"
-      role="toolbar"
-      :aria-label="t('sandbox.actions.label', { name: node.name })"
-    >
+    <div v-if="actions.length" class="actions" role="toolbar" :aria-label="tr`Actions for ${node.name}`">
       <Button
         v-for="action of actions"
         :key="action"
@@ -184,18 +178,20 @@ const extras = computed(() => [
         :variant="isDestructive(action) ? 'danger' : 'default'"
         :busy="busy"
         @press="emit('act', action)"
-        >{{ t(`sandbox.actions.${action}`) }}</Button
+        >{{ labelIn(MEMBER_ACTION_LABELS, action) }}</Button
       >
     </div>
-    <p v-if="last" class="faint">{{ t('topology.lastValues', { when: format.when(last.atMs) }) }}</p>
+    <p v-if="last" class="faint">
+      {{ tr`The values below are from the member’s last response, at ${format.when(last.atMs)}.` }}
+    </p>
     <section v-for="{ group, lines } of groups" :key="group.groupId">
       <h3>
         {{
           group.purpose
-            ? t('route.belongs.configuration-group')
+            ? tr`Configuration group`
             : groups.length > 1 && !group.route
               ? group.groupId
-              : t('topology.said.heading', { name: node.name })
+              : tr`Reported by ${node.name}`
         }}
       </h3>
       <dl>
@@ -215,22 +211,20 @@ const extras = computed(() => [
       </dl>
     </section>
     <p v-if="observation && (observation.hasMoreGroups || observation.groups.length > groups.length)" class="faint">
-      {{ t('groups.ofMember') }}
+      {{ tr`This member belongs to more groups. See the group list for details.` }}
     </p>
     <section v-if="links.some(({ state }) => state !== 'unknown')">
-      <h3>{{ t('topology.linksOf', { name: node.name }) }}</h3>
+      <h3>{{ tr`Links from ${node.name}` }}</h3>
       <ul class="links">
         <li v-for="link of links" :key="link.to">
           <button type="button" class="link" :class="link.state" @click="emit('selectLink', link.from, link.to)">
-            <span>→ {{ nameOf(link.to) }}</span><span>{{ t(`drawing.linkState.${link.state}`) }}</span
+            <span>→ {{ nameOf(link.to) }}</span><span>{{ labelIn(LINK_STATE_LABELS, link.state) }}</span
             ><span class="figure">{{ rttText(link.rttMs, locale) ?? '–' }}</span>
           </button>
           <p v-if="ratesOf(link).length" class="faint rates">
             {{
               ratesOf(link)
-                .map(
-                  (rate) => `${kindText(rate.kind, t)} ${format.number(rate.perSecond, rate.perSecond < 10 ? 1 : 0)}/s`,
-                )
+                .map((rate) => `${kindText(rate.kind)} ${format.number(rate.perSecond, rate.perSecond < 10 ? 1 : 0)}/s`)
                 .join(' · ')
             }}
           </p>
@@ -238,20 +232,20 @@ const extras = computed(() => [
       </ul>
     </section>
     <section v-if="report">
-      <h3>{{ t('topology.more') }}</h3>
+      <h3>{{ tr`More` }}</h3>
       <dl>
-        <dt>{{ t('topology.said.rtt') }}</dt>
+        <dt>{{ tr`Response time` }}</dt>
         <dd>{{ isUnknown(report.rttMs) ? '–' : format.milliseconds(report.rttMs) }}</dd>
-        <dt>{{ terms.own.value.database ? t('topology.said.managerVersion') : t('topology.said.version') }}</dt>
+        <dt>{{ terms.own.value.database ? tr`Manager version` : tr`Version` }}</dt>
         <dd>{{ isUnknown(report.version) ? '–' : report.version }}</dd>
         <template v-if="storage"
-          ><dt>{{ t('topology.said.storage') }}</dt>
+          ><dt>{{ tr`Storage` }}</dt>
           <dd>{{ storage }}</dd></template
         >
         <template v-for="{ name, text, isId } of extras" :key="name">
           <dt>{{ name }}</dt>
           <dd :class="{ mono: isId }">
-            {{ text }}<CopyButton v-if="isId" bare :text="text" :label="t('member.copy', { what: name })" />
+            {{ text }}<CopyButton v-if="isId" bare :text="text" :label="tr`Copy: ${name}`" />
           </dd>
         </template>
       </dl>

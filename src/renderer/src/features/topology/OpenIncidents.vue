@@ -1,15 +1,14 @@
 <script setup lang="ts">
 /** The most urgent open incidents, each as a title, a cause and a button. */
-import { useI18n } from 'vue-i18n'
 import IncidentMark from '../../components/incidents/IncidentMark.vue'
 import NextStepButton from '../../components/incidents/NextStepButton.vue'
 import { useClusters, useTime } from '../../composables'
 import { statusOf, type IncidentRow } from '../../composables/incidents/rows'
 import { incidentRoute, useIncidentText } from '../../composables/incidents/useIncidentText'
+import { tr } from '../../ui/i18n'
 
 defineProps<{ clusterId: string; rows: readonly IncidentRow[] }>()
 const SHOWN_MAX = 3
-const { t } = useI18n()
 const [clusters, time, incidentText] = [useClusters(), useTime(), useIncidentText()]
 </script>
 
@@ -36,11 +35,11 @@ const [clusters, time, incidentText] = [useClusters(), useTime(), useIncidentTex
         :incident-id="incident.id"
         :primary="at === 0"
       />
-      <RouterLink :to="incidentRoute(incident, clusterId)">{{ t('incidents.open') }}</RouterLink>
+      <RouterLink :to="incidentRoute(incident, clusterId)">{{ tr`Open the incident` }}</RouterLink>
     </div>
   </article>
   <RouterLink v-if="rows.length > SHOWN_MAX" :to="{ name: 'incidents', params: { clusterId } }">{{
-    t('overview.open', rows.length)
+    rows.length === 1 ? tr`1 open incident` : tr`${rows.length} open incidents`
   }}</RouterLink>
 </template>
 

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The cluster at the selected time, as a diagram or as tables. */
 import { computed, ref, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { onBeforeRouteUpdate, useRoute, useRouter } from 'vue-router'
 import { Maximize2, Minus, Plus } from 'lucide-vue-next'
 import {
@@ -19,6 +18,7 @@ import { ContextMenu, EmptyState, FailureNotice, IconButton, LoadingState, Segme
 import ClusterCanvas from '../../ui/drawing/ClusterCanvas.vue'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
 import { useElementSize } from '../../ui/drawing/element-size'
+import { tr } from '../../ui/i18n'
 import Diagram from './Diagram.vue'
 import { redirectFormerTab } from './former-tabs'
 import LinkDetail from './LinkDetail.vue'
@@ -35,7 +35,6 @@ const props = defineProps<{ clusterId: string }>()
 const SEARCHED_FROM = 10
 const PX = { margins: 70, barAndCharts: 256, chart: 255, diagramMin: 340 } as const
 const CHARTS_MAX = 4
-const { t } = useI18n()
 const describeFailure = useFailureFormatter()
 const time = useTime()
 const { moment, status, failure } = useClusterMoment(() => props.clusterId)
@@ -99,9 +98,9 @@ const chosen = computed(() => topology.value.nodes.find((node) => node.id === se
 const observation = computed(() => moment.value?.observations.find((one) => one.nodeId === selectedNode.value) ?? null)
 const linksOfChosen = computed(() => topology.value.links.filter((link) => link.from === selectedNode.value))
 const drawerTitle = computed(() => {
-  if (chosen.value) return t('topology.drawer.node', { name: chosen.value.name })
+  if (chosen.value) return tr`Status of ${chosen.value.name}`
   return selectedLink.value
-    ? t('topology.drawer.link', { from: nameOf(selectedLink.value.from), to: nameOf(selectedLink.value.to) })
+    ? tr.context('topology')`${nameOf(selectedLink.value.from)} and ${nameOf(selectedLink.value.to)}`
     : null
 })
 useDrawerContent(drawerTitle, clear)
@@ -109,13 +108,13 @@ useDrawerContent(drawerTitle, clear)
 const actions = useTopologyActions(props.clusterId, managed, nameOf)
 const drawing = useTemplateRef<{ zoomBy(factor: number): void; fit(): void }>('drawing')
 useKeys(
-  () => t('topology.title'),
+  () => tr`Topology`,
   () => [
     ...(hasSearch.value
       ? [
           {
             keys: '/',
-            text: t('many.find'),
+            text: tr`Find a member`,
             run: (event: KeyboardEvent) => {
               event.preventDefault()
               search.value?.focus()
@@ -125,10 +124,10 @@ useKeys(
       : []),
     {
       keys: 'V',
-      text: t('topology.keys.tables'),
+      text: tr`Switch between diagram and tables`,
       run: () => (view.value = view.value === 'drawing' ? 'tables' : 'drawing'),
     },
-    { keys: 'Escape', text: t('topology.keys.clear'), run: clear },
+    { keys: 'Escape', text: tr`Close details`, run: clear },
   ],
 )
 </script>
@@ -136,13 +135,13 @@ useKeys(
 <template>
   <div ref="root" class="topology">
     <div class="panel main">
-      <div class="bar" role="toolbar" :aria-label="t('topology.toolbar')">
+      <div class="bar" role="toolbar" :aria-label="tr`Topology view`">
         <Segmented
           v-model="view"
-          :label="t('topology.view')"
+          :label="tr`Show as`"
           :options="[
-            { value: 'drawing', text: t('topology.drawing') },
-            { value: 'tables', text: t('topology.tables') },
+            { value: 'drawing', text: tr`Diagram` },
+            { value: 'tables', text: tr.context('topology')`Tables` },
           ]"
         />
         <template v-if="hasSearch">
@@ -151,35 +150,40 @@ useKeys(
             v-model="searchText"
             class="search"
             type="search"
-            :label="t('many.find')"
-            :placeholder="t('many.findHint')"
+            :label="tr`Find a member`"
+            :placeholder="tr`Name, role or zone`"
             @keydown.esc="searchText = ''"
             @enter="matchingNodes?.[0] && selectNode(matchingNodes[0].id)"
           />
-          <span class="faint" role="status">{{ found && t('many.found', found.size) }}</span>
+          <span class="faint" role="status">{{
+            found &&
+            (found.size === 0
+              ? tr`No member matches`
+              : found.size === 1
+                ? tr`1 member matches`
+                : tr`${found.size} members match`)
+          }}</span>
         </template>
         <template v-if="view === 'drawing' && isCanvas">
           <span class="zoom">
-            <IconButton size="s" :label="t('topology.zoomOut')" @press="drawing?.zoomBy(0.8)"
-              ><Minus :size="14"
-            /></IconButton>
-            <IconButton size="s" :label="t('topology.zoomIn')" @press="drawing?.zoomBy(1.25)"
-              ><Plus :size="14"
-            /></IconButton>
-            <IconButton size="s" :label="t('topology.fit')" @press="drawing?.fit()"
-              ><Maximize2 :size="14"
-            /></IconButton>
+            <IconButton size="s" :label="tr`Zoom out`" @press="drawing?.zoomBy(0.8)"><Minus :size="14" /></IconButton>
+            <IconButton size="s" :label="tr`Zoom in`" @press="drawing?.zoomBy(1.25)"><Plus :size="14" /></IconButton>
+            <IconButton size="s" :label="tr`Fit to view`" @press="drawing?.fit()"><Maximize2 :size="14" /></IconButton>
           </span>
         </template>
       </div>
       <FailureNotice
         v-if="status === 'unavailable'"
         :words="failure && describeFailure(failure)"
-        :title="t('page.momentUnavailable')"
+        :title="tr`No data can be shown for this time`"
       />
       <div class="body">
-        <LoadingState v-if="isLoading" :text="t('topology.loading')" />
-        <EmptyState v-else-if="nodes.length === 0" :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />
+        <LoadingState v-if="isLoading" :text="tr`Waiting for the first responses`" />
+        <EmptyState
+          v-else-if="nodes.length === 0"
+          :title="tr`No member has responded yet`"
+          :text="tr`Members appear here as soon as one of them responds.`"
+        />
         <TopologyTables
           v-else-if="view === 'tables'"
           :cluster-id="clusterId"
@@ -214,7 +218,7 @@ useKeys(
               v-if="isCanvas"
               ref="drawing"
               :style="{ width: `${width}px`, height: `${height}px` }"
-              :label="t('topology.drawingLabel')"
+              :label="tr`Members and the links between them. Arrow keys move between members, Enter opens one.`"
               :nodes="nodes"
               :links="wires"
               :found="found"
@@ -226,7 +230,7 @@ useKeys(
             <ClusterDrawing
               v-else-if="isMesh"
               :style="{ width: `${width}px`, height: `${height}px` }"
-              :label="t('topology.drawingLabel')"
+              :label="tr`Members and the links between them. Arrow keys move between members, Enter opens one.`"
               :nodes="nodes"
               :links="links"
               :selected-node="selectedNode"

@@ -1,14 +1,13 @@
 <script setup lang="ts" generic="Row">
 /** Paginates a long list. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useFormat } from '../../composables'
 import { Button } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ rows: readonly Row[]; label: string }>()
 /** A list of up to `wholeMax` rows is not paginated, so that all links of nine members fit. */
 const ROWS = { page: 20, wholeMax: 72 } as const
-const { t } = useI18n()
 const format = useFormat()
 const requestedPage = ref(0)
 const pages = computed(() => (props.rows.length <= ROWS.wholeMax ? 1 : Math.ceil(props.rows.length / ROWS.page)))
@@ -22,14 +21,10 @@ const turn = (by: number): void => void (requestedPage.value = (page.value + by 
   <div class="paged">
     <div v-if="pages > 1" class="pages" role="group" :aria-label="label">
       <span class="faint tabular" role="status">{{
-        t('many.rows', {
-          from: format.number(from + 1),
-          to: format.number(from + shown.length),
-          count: format.number(rows.length),
-        })
+        tr`${format.number(from + 1)} to ${format.number(from + shown.length)} of ${format.number(rows.length)}`
       }}</span>
-      <Button size="s" @press="turn(-1)">{{ t('many.previous') }}</Button>
-      <Button size="s" @press="turn(1)">{{ t('many.next') }}</Button>
+      <Button size="s" @press="turn(-1)">{{ tr`Previous` }}</Button>
+      <Button size="s" @press="turn(1)">{{ tr.context('many')`Next` }}</Button>
     </div>
     <slot :shown="shown" />
   </div>

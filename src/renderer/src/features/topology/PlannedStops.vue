@@ -1,18 +1,18 @@
 <script setup lang="ts">
 /** The members that Quorate stopped, by whom, and the way back. Those of one maintenance stand together. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { TopologyNode } from '#core/observe'
 import { useFormat, useTime } from '../../composables'
 import { Panel } from '../../ui'
+import { tr } from '../../ui/i18n'
 import RestoreButton from './RestoreButton.vue'
 
 const props = defineProps<{ clusterId: string; nodes: readonly TopologyNode[] }>()
-const [{ t }, format, time] = [useI18n(), useFormat(), useTime()]
+const [format, time] = [useFormat(), useTime()]
 const stops = computed(() =>
   [...Map.groupBy(props.nodes, ({ id, plannedStop }) => plannedStop?.maintenanceOf ?? id).values()].flatMap((own) => {
     const [node] = own
-    const names = own.map(({ name }) => name).join(t('state.comma'))
+    const names = own.map(({ name }) => name).join(tr.context('state')`, `)
     return node?.plannedStop ? [{ node, names, ...node.plannedStop }] : []
   }),
 )
@@ -23,15 +23,13 @@ const stops = computed(() =>
     v-for="{ node, names, by, sinceMs, untilMs, maintenanceOf } of stops"
     :key="node.id"
     :heading="names"
-    :note="t('state.since', { when: format.when(sinceMs) })"
+    :note="tr`since ${format.when(sinceMs)}`"
   >
     <div class="q-stack">
       <p>
-        {{
-          t(maintenanceOf ? 'topology.card.stoppedFor' : 'topology.card.stoppedBy', { name: by, host: maintenanceOf })
-        }}
+        {{ maintenanceOf ? tr`Stopped for maintenance of ${maintenanceOf ?? ''} by ${by}` : tr`Stopped by ${by}` }}
       </p>
-      <p v-if="untilMs">{{ t('topology.card.dueBack', { when: format.when(untilMs) }) }}</p>
+      <p v-if="untilMs">{{ tr`Due back: ${format.when(untilMs)}` }}</p>
       <RestoreButton v-if="time.isLive" :cluster-id="clusterId" :node="node" />
     </div>
   </Panel>

@@ -1,17 +1,17 @@
 <script setup lang="ts">
 /** The one button that brings a member back: the end of its host's maintenance, its start, or its repair. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { TopologyNode } from '#core/observe'
 import MaintenanceButton from '../../components/maintenance/MaintenanceButton.vue'
-import { useOperations, useTranslation } from '../../composables'
+import { useOperations } from '../../composables'
 import { useMaintenance } from '../../composables/maintenance/useMaintenance'
 import { useRepair } from '../../composables/operations/useRepair'
 import { useVerbs } from '../../composables/operations/useVerbs'
 import { Button } from '../../ui'
+import { tr, translate } from '../../ui/i18n'
 
 const props = defineProps<{ clusterId: string; node: TopologyNode }>()
-const [{ t }, translate, operations, maintenance] = [useI18n(), useTranslation(), useOperations(), useMaintenance()]
+const [operations, maintenance] = [useOperations(), useMaintenance()]
 const verbs = useVerbs(props.clusterId)
 const repairOf = useRepair(props.clusterId, () => verbs.value)
 const repair = computed(() => repairOf(props.node))
@@ -24,7 +24,6 @@ const host = computed(() => props.node.plannedStop?.maintenanceOf)
     ><MaintenanceButton v-if="maintenance.hostsOf(clusterId).includes(host)" :host="host"
   /></template>
   <Button v-else-if="repair" size="s" @press="operations.plan(clusterId, repair.verb.id, repair.preset)"
-    >{{ repair.verb.id === 'start' ? translate(repair.verb.title) : t('operate.repair.title') }}
-    {{ node.name }}…</Button
+    >{{ repair.verb.id === 'start' ? translate(repair.verb.title) : tr`Repair` }} {{ node.name }}…</Button
   >
 </template>

@@ -1,19 +1,20 @@
 <script setup lang="ts">
 /** The routes to a cluster, and where each leads. */
-import { useI18n } from 'vue-i18n'
 import type { RouteStatus } from '#contract/routes'
+import { ROUTE_STATE_LABELS } from '../../composables/labels/routes'
+import { labelIn, tr } from '../../ui/i18n'
+import { TOPOLOGY_ROUTE_LABELS } from './labels'
 import SideCard from './SideCard.vue'
 
 defineProps<{ routes: readonly RouteStatus[] }>()
-const { t } = useI18n()
 const fieldsOf = ({ listen, targets, traffic, state }: RouteStatus) => [
-  { label: t('topology.card.address'), value: listen },
+  { label: tr`Address`, value: listen },
   {
-    label: t('topology.route.leadsTo'),
+    label: tr`Routes to`,
     value: state === 'serving' ? targets.flatMap(({ name, problem }) => (problem === null ? name : [])).join(', ') : '',
-    trouble: state === 'serving' ? '' : t(`routes.states.${state}`),
+    trouble: state === 'serving' ? '' : labelIn(ROUTE_STATE_LABELS, state),
   },
-  ...(traffic ? [{ label: t('topology.route.connections'), value: String(traffic.connections) }] : []),
+  ...(traffic ? [{ label: tr`Connections`, value: String(traffic.connections) }] : []),
 ]
 </script>
 
@@ -21,7 +22,7 @@ const fieldsOf = ({ listen, targets, traffic, state }: RouteStatus) => [
   <SideCard
     v-for="route of routes"
     :key="route.name"
-    :heading="t(`topology.route.${route.to}`)"
+    :heading="labelIn(TOPOLOGY_ROUTE_LABELS, route.to)"
     :fields="fieldsOf(route)"
     ><RouterLink to="/services">{{ route.name }}</RouterLink></SideCard
   >

@@ -1,30 +1,29 @@
 <script setup lang="ts">
 /** The cluster that this one depends on, such as the store of its leader lock. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { useClusters, useHistorySubscription } from '../../composables'
 import { useClusterState } from '../../composables/state/useClusterState'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
+import { tr } from '../../ui/i18n'
 import SideCard from './SideCard.vue'
 import { useCards } from './useCards'
 
 const props = defineProps<{ clusterId: string; lockHolder: string }>()
-const { t } = useI18n()
 const [router, clusters] = [useRouter(), useClusters()]
 useHistorySubscription(() => props.clusterId, 'row')
 const cards = useCards(props.clusterId)
 const { state, fields } = useClusterState(() => props.clusterId)
 const shown = computed(() => [
   ...fields.value.filter(({ id }) => id === 'epoch' || id === 'tolerates'),
-  ...(props.lockHolder ? [{ label: t('member.extras.lockHolder'), value: props.lockHolder }] : []),
+  ...(props.lockHolder ? [{ label: tr`Lock holder`, value: props.lockHolder }] : []),
 ])
 const page = { name: 'topology', params: { clusterId: props.clusterId } }
 </script>
 
 <template>
   <SideCard
-    :heading="t(lockHolder ? 'topology.store' : 'depends.on')"
+    :heading="lockHolder ? tr`Store (DCS)` : tr.context('depends')`Depends on`"
     :members="cards"
     :fields="shown"
     @select="router.push({ ...page, query: { member: $event } })"

@@ -1,14 +1,14 @@
 <script setup lang="ts">
 /** The certificate that a member shows in place of the trusted one, and the button that accepts it. */
-import { useI18n } from 'vue-i18n'
 import type { TlsChange } from '#core/observation'
 import { useAccess, useConsole, useRequest, useToasts } from '../../composables'
 import FailureAdvice from '../../components/engines/FailureAdvice.vue'
 import { Button, Notice } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { TLS_SIDE_LABELS } from './labels'
 
 const props = defineProps<{ clusterId: string; name: string; change: TlsChange }>()
 const access = useAccess()
-const { t } = useI18n()
 const client = useConsole()
 const toasts = useToasts()
 const {
@@ -18,7 +18,7 @@ const {
 } = useRequest(async (_signal, fingerprint: string) => {
   const { clusterId, name, change } = props
   const result = await client.call('engines.trust', { clusterId, endpoint: change.endpoint, fingerprint })
-  if (result.ok) toasts.show(t('attach.tlsChange.trusted', { name }))
+  if (result.ok) toasts.show(tr`The certificate of ${name} is now trusted`)
   return result
 })
 </script>
@@ -26,12 +26,16 @@ const {
 <template>
   <div class="change">
     <Notice severity="warning">{{
-      t(`attach.tlsChange.${change.after ? (change.isUnproven ? 'unproven' : 'changed') : 'withdrawn'}`)
+      change.after
+        ? change.isUnproven
+          ? tr`This member’s new certificate names the same issuer, but nothing proves that. Operations need your trust.`
+          : tr`This member shows a certificate that is not trusted. Compare its fingerprint with the one on the server.`
+        : tr`This member no longer offers TLS. Enable it there again, or disable TLS in the cluster’s address.`
     }}</Notice>
     <dl>
       <template v-for="side in ['before', 'after'] as const" :key="side">
         <template v-if="change[side]">
-          <dt>{{ t(`attach.tlsChange.${side}`) }}</dt>
+          <dt>{{ labelIn(TLS_SIDE_LABELS, side) }}</dt>
           <dd>{{ change[side].issuer }}<code>{{ change[side].fingerprint }}</code></dd>
         </template>
       </template>
@@ -41,7 +45,7 @@ const {
       size="s"
       :busy="busy"
       @press="trust(change.after.fingerprint)"
-      >{{ t('attach.tlsChange.trust') }}</Button
+      >{{ tr`Trust the new certificate` }}</Button
     >
     <FailureAdvice v-if="failure" role="alert" :failure="failure" />
   </div>

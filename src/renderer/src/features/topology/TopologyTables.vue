@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The topology as two tables: members, and links in each direction. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { DOMAIN_LEVELS, isUnknown } from '#core/observation'
 import type { TopologyLink, TopologyNode } from '#core/observe/types'
 import { useFormat, useTime } from '../../composables'
@@ -9,8 +8,11 @@ import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import { formatEpoch } from '../../composables/epoch/epoch'
 import { useTerms } from '../../composables/state/useTerms'
 import { kindText, ratesOf, roleTextOf, rttText, type ProcessStates } from '../../composables/drawing/drawing'
+import { JOINT_VOTE_LABELS, LINK_STATE_LABELS, REACHABILITY_LABELS } from '../../composables/labels/members'
 import { DataTable } from '../../ui'
 import type { Column } from '../../ui/data-table'
+import { labelIn, locale, tr } from '../../ui/i18n'
+import { TOPOLOGY_COLUMN_LABELS } from './labels'
 import PagedRows from './PagedRows.vue'
 import type { Card } from './useCards'
 
@@ -25,12 +27,11 @@ const props = defineProps<{
   found: ReadonlySet<string> | null
 }>()
 const emit = defineEmits<{ select: [nodeId: string]; selectLink: [from: string, to: string] }>()
-const { t, locale } = useI18n()
 const format = useFormat()
 const time = useTime()
 const matches = (id: string): boolean => props.found?.has(id) ?? true
 const reachabilityOf = ({ reachability, stale }: TopologyNode): string =>
-  t(`topology.reachability.${reachability}`) + (stale ? ` · ${t('drawing.stale')}` : '')
+  labelIn(REACHABILITY_LABELS, reachability) + (stale ? ` · ${tr`stale`}` : '')
 const terms = useTerms(() => props.clusterId)
 const epochKind = computed(() => props.nodes.flatMap(({ fence }) => (isUnknown(fence) ? [] : fence.kind))[0])
 const matchingNodes = computed(() =>
@@ -40,15 +41,20 @@ const matchingNodes = computed(() =>
 )
 const matchingLinks = computed(() => props.links.filter(({ from, to }) => matches(from) || matches(to)))
 
-const titled = <Row>(columns: readonly Omit<Column<Row>, 'text'>[]): Column<Row>[] =>
+const titled = <Row>(
+  columns: readonly (Omit<Column<Row>, 'text'> & { readonly id: keyof typeof TOPOLOGY_COLUMN_LABELS })[],
+): Column<Row>[] =>
   columns.map((column) => ({
     ...column,
-    text: column.id === 'epoch' && epochKind.value ? terms.epoch(epochKind.value) : t(`topology.columns.${column.id}`),
+    text:
+      column.id === 'epoch' && epochKind.value
+        ? terms.epoch(epochKind.value)
+        : labelIn(TOPOLOGY_COLUMN_LABELS, column.id),
   }))
 function roleOf(node: TopologyNode): string {
-  const role = roleTextOf(node, props.processes, terms.t)
+  const role = roleTextOf(node, props.processes, terms.role)
   return node.half || !node.voter
-    ? `${role} · ${t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter')}`
+    ? `${role} · ${node.half ? labelIn(JOINT_VOTE_LABELS, node.half) : tr`non-voting`}`
     : role
 }
 const ageOf = ({ heardAtMs, reachability }: TopologyNode): string | null =>
@@ -71,13 +77,13 @@ const nodeColumns = computed(() =>
 )
 const messagesOf = (link: TopologyLink): string =>
   ratesOf(link)
-    .map(({ kind, perSecond }) => `${kindText(kind, t)} ${format.value.number(perSecond, perSecond < 10 ? 1 : 0)}/s`)
+    .map(({ kind, perSecond }) => `${kindText(kind)} ${format.value.number(perSecond, perSecond < 10 ? 1 : 0)}/s`)
     .join(' · ')
 const linkColumns = computed(() =>
   titled<TopologyLink>([
     { id: 'from', isHeader: true },
     { id: 'to', value: ({ to }) => props.nameOf(to) },
-    { id: 'state', value: ({ state }) => t(`drawing.linkState.${state}`) },
+    { id: 'state', value: ({ state }) => labelIn(LINK_STATE_LABELS, state) },
     { id: 'rtt', align: 'end', value: ({ rttMs }) => rttText(rttMs, locale.value) },
     {
       id: 'bytes',
@@ -91,10 +97,10 @@ const linkColumns = computed(() =>
 
 <template>
   <div class="tables">
-    <PagedRows v-slot="{ shown }" :rows="matchingNodes" :label="t('topology.members')">
-      <h2>{{ t('topology.members') }}</h2>
+    <PagedRows v-slot="{ shown }" :rows="matchingNodes" :label="tr`Members`">
+      <h2>{{ tr`Members` }}</h2>
       <DataTable
-        :label="t('topology.members')"
+        :label="tr`Members`"
         :rows="shown"
         :columns="nodeColumns"
         :row-key="({ id }) => id"
@@ -118,11 +124,11 @@ const linkColumns = computed(() =>
       v-if="links.some(({ state }) => state !== 'unknown')"
       v-slot="{ shown }"
       :rows="matchingLinks"
-      :label="t('topology.links')"
+      :label="tr`Links, in each direction`"
     >
-      <h2>{{ t('topology.links') }}</h2>
+      <h2>{{ tr`Links, in each direction` }}</h2>
       <DataTable
-        :label="t('topology.links')"
+        :label="tr`Links, in each direction`"
         :rows="shown"
         :columns="linkColumns"
         :row-key="({ from, to }) => `${from}>${to}`"

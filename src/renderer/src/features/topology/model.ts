@@ -38,7 +38,7 @@ export function extraName(key: string, known: (key: string) => string | null): s
 }
 
 export interface ReportedField {
-  readonly key: string
+  readonly key: 'role' | 'epoch' | 'leader' | 'members' | 'first' | 'last' | 'committed' | 'applied' | 'persisted'
   readonly value: Measured<string>
 }
 
@@ -51,21 +51,23 @@ export function reportedFieldsOf(
     isUnknown(value) ? value : text(value)
   return observation.groups.map((group) => ({
     group,
-    lines: [
-      { key: 'role', value: formatMeasured(group.role, String) },
-      { key: 'epoch', value: formatMeasured(group.fence, formatEpoch) },
-      { key: 'leader', value: formatMeasured(group.leaderId, (id) => (id === null ? '∅' : nameOf(id))) },
-      {
-        key: 'members',
-        value: formatMeasured(group.members, (members) =>
-          listed(members.map((member) => member.name || member.id).sort(group.route ? () => 0 : BY_NAME.compare)),
-        ),
-      },
-      { key: 'first', value: formatMeasured(group.log.firstAvailable, positionLabel) },
-      { key: 'applied', value: formatMeasured(group.log.applied, positionLabel) },
-      { key: 'committed', value: formatMeasured(group.log.committed, positionLabel) },
-      { key: 'persisted', value: formatMeasured(group.log.persisted, positionLabel) },
-      { key: 'last', value: formatMeasured(group.log.last, positionLabel) },
-    ].filter(({ key }) => group.store === undefined || key === 'role' || key === 'members'),
+    lines: (
+      [
+        { key: 'role', value: formatMeasured(group.role, String) },
+        { key: 'epoch', value: formatMeasured(group.fence, formatEpoch) },
+        { key: 'leader', value: formatMeasured(group.leaderId, (id) => (id === null ? '∅' : nameOf(id))) },
+        {
+          key: 'members',
+          value: formatMeasured(group.members, (members) =>
+            listed(members.map((member) => member.name || member.id).sort(group.route ? () => 0 : BY_NAME.compare)),
+          ),
+        },
+        { key: 'first', value: formatMeasured(group.log.firstAvailable, positionLabel) },
+        { key: 'applied', value: formatMeasured(group.log.applied, positionLabel) },
+        { key: 'committed', value: formatMeasured(group.log.committed, positionLabel) },
+        { key: 'persisted', value: formatMeasured(group.log.persisted, positionLabel) },
+        { key: 'last', value: formatMeasured(group.log.last, positionLabel) },
+      ] satisfies ReportedField[]
+    ).filter(({ key }) => group.store === undefined || key === 'role' || key === 'members'),
   }))
 }

@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 import { redirectFormerTab } from './former-tabs'
 
@@ -5,6 +6,7 @@ export default {
   clusterPages: [
     {
       name: 'topology',
+      label: t`Topology`,
       isRecorded: true,
       order: 10,
       component: () => import('./Page.vue'),

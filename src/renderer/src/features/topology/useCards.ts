@@ -1,17 +1,37 @@
 /** The texts of each member's card and arrow. A card keeps its identity until one of them changes. */
 import type { ComputedRef } from 'vue'
-import { useI18n } from 'vue-i18n'
+import { epochLabels } from '#contract/field-labels'
+import { t, type Translations } from '#core/base'
 import { controlsIsr, leaderOf } from '#core/observe/groups'
-import { knownOr, joinedShareOf, positionLabel, type Joining, type NodeObservation } from '#core/observation'
+import {
+  knownOr,
+  joinedShareOf,
+  positionLabel,
+  type Joining,
+  type NodeObservation,
+  type SyncState,
+} from '#core/observation'
 import { sharedRule, type ClusterDerivation, type Condition, type TopologyNode } from '#core/observe'
-import { useClusterMoment, useDerivation, useFormat, useMessageFormatter, useTranslation } from '../../composables'
+import { useClusterMoment, useDerivation, useFormat, useMessageFormatter } from '../../composables'
 import { faultTextOf, replicationEdgesOf, roleKeyOf, type ProcessStates } from '../../composables/drawing/drawing'
 import { formatEpoch } from '../../composables/epoch/epoch'
 import { useLagText } from '../../composables/metrics/useLagText'
 import { useStable } from '../../composables/moments/useStable'
 import { isLeaderless, issueOf, leads, memberConditionOf, watcherIdsOf } from '#core/observe/member-condition'
 import { useTerms } from '../../composables/state/useTerms'
+import { labelIn, tr, translate } from '../../ui/i18n'
 import type { Member } from './layout'
+
+const CARD_STAGE_LABELS = { preparing: t`Waiting for the source`, copying: t`Copying`, 'catching-up': t`Catching up` }
+
+const TOPOLOGY_CARD_LABELS = { writing: t`Accepting writes`, following: t`Replicating`, responding: t`Responding` }
+
+const TOPOLOGY_MODE_LABELS = {
+  sync: t`sync`,
+  async: t`async`,
+  quorum: t`quorum`,
+  potential: t`potential`,
+} satisfies Record<SyncState, Translations>
 
 export interface Card extends Member {
   readonly name: string
@@ -43,40 +63,35 @@ export function useCards(
   processes: () => ProcessStates = () => new Map(),
   lastReportOf: (nodeId: string) => NodeObservation | undefined = () => undefined,
 ): ComputedRef<readonly Card[]> {
-  const [{ t }, translate] = [useI18n(), useTranslation()]
   const [format, formatMessage, terms] = [useFormat(), useMessageFormatter(), useTerms(() => clusterId)]
   const [derivation, { moment }] = [useDerivation(clusterId), useClusterMoment(clusterId)]
 
   const lagText = useLagText()
 
   function joiningText(joining: Joining): string {
-    if (joining.isUnconfirmed) return t('topology.card.joiningUnconfirmed')
+    if (joining.isUnconfirmed) return tr`Joining, unconfirmed`
     const share = joinedShareOf(joining)
-    return share === undefined
-      ? t('topology.card.joining')
-      : t('topology.card.joiningAt', { amount: format.value.percent(share) })
+    return share === undefined ? tr`Joining` : tr`Joining, ${format.value.percent(share)}`
   }
 
   function firstCopyText({ stage, copiedBytes, totalBytes }: Joining): string {
-    if (copiedBytes === undefined) return t(`topology.card.stages.${stage}`)
+    if (copiedBytes === undefined) return labelIn(CARD_STAGE_LABELS, stage)
     const copied = format.value.bytes(copiedBytes)
-    return totalBytes === undefined
-      ? copied
-      : t('topology.card.copied', { copied, total: format.value.bytes(totalBytes) })
+    return totalBytes === undefined ? copied : tr`${copied} of about ${format.value.bytes(totalBytes)}`
   }
 
   function troubleText(node: TopologyNode, condition: Condition, now: ClusterDerivation): string | undefined {
     if (processes().get(node.id) === 'paused') return terms.role('paused')
-    if (node.plannedStop?.maintenanceOf) return t('topology.card.maintenance')
-    if (node.plannedStop) return t('topology.card.stoppedBy', { name: node.plannedStop.by })
+    if (node.plannedStop?.maintenanceOf) return tr`In maintenance`
+    if (node.plannedStop) return tr`Stopped by ${node.plannedStop.by}`
     if (node.joining && condition === 'healthy') return joiningText(node.joining)
-    if (node.isOutOfReach) return t('topology.card.outOfReach')
-    if (condition === 'unknown') return t('topology.card.unobserved')
-    if (node.unreachableHost) return t('topology.card.hostUnreachable', { host: node.unreachableHost })
+    if (node.isOutOfReach) return tr`Not reachable from here`
+    if (condition === 'unknown') return tr`Not observed`
+    if (node.unreachableHost) return tr`${node.unreachableHost} is unreachable`
     if (node.reachability !== 'ok' || node.isDeposed) return terms.role(roleKeyOf(node, processes()))
     if (node.isProvenByzantine) return terms.role('byzantine')
     const issue = issueOf(node, now)
-    if (node.fault || !issue) return faultTextOf(node, t)
+    if (node.fault || !issue) return faultTextOf(node)
     const rule = sharedRule(issue.code)
     return rule ? translate(rule.title) : formatMessage({ key: `rule.${issue.code}`, parameters: {} })
   }
@@ -89,15 +104,11 @@ export function useCards(
     )
     const [address, host = ''] = [report?.clientAddress ?? node.endpoint, node.location?.host]
     const rows: Card['rows'] = [
-      { label: t('member.location.host'), value: address.includes(host) || host === node.domain ? '' : host },
-      {
-        label: t('topology.card.address'),
-        value: address === node.name || address.includes('/') ? '' : address,
-        isCode: true,
-      },
-      { label: t('topology.card.leads'), value: groups },
+      { label: tr`Host`, value: address.includes(host) || host === node.domain ? '' : host },
+      { label: tr`Address`, value: address === node.name || address.includes('/') ? '' : address, isCode: true },
+      { label: tr`Leads`, value: groups },
       { label: terms.position.value, value: position ? positionLabel(position) : '', isCode: true },
-      { label: t('topology.card.data'), value: used && quota ? `${used} / ${quota}` : (used ?? '') },
+      { label: tr`Data`, value: used && quota ? `${used} / ${quota}` : (used ?? '') },
     ]
     return rows.filter(({ value }) => value !== '')
   }
@@ -160,7 +171,7 @@ export function useCards(
         troubleText(node, condition, now) ??
         (isElected
           ? formatMessage({ key: `isr.leader.${controllers.kind}`, parameters: {} })
-          : t(`topology.card.${activity}`))
+          : labelIn(TOPOLOGY_CARD_LABELS, activity))
       const tally = isMeshed ? now.totals?.members.find(({ nodeId }) => nodeId === id) : undefined
       const sources = own?.sources?.map((each) => nodes.get(each)?.name ?? each) ?? []
       return {
@@ -172,45 +183,35 @@ export function useCards(
         isCut,
         sourceId: source?.id ?? null,
         frame: group?.kind === 'shard' ? group.groupId : (node.domain ?? ''),
-        role:
-          role === undefined || isMeshed
-            ? ''
-            : isOld
-              ? t('topology.card.was', { role: terms.role(role) })
-              : terms.role(role),
+        role: role === undefined || isMeshed ? '' : isOld ? tr`was ${terms.role(role)}` : terms.role(role),
         epoch:
           epoch && epoch.kind !== 'writer' && !isMeshed
-            ? t(epoch.kind === 'pg-timeline' ? 'topology.card.timeline' : `drawing.epochs.${epoch.kind}`, {
-                value: formatEpoch(epoch),
-              })
+            ? epoch.kind === 'pg-timeline'
+              ? tr`TL ${formatEpoch(epoch)}`
+              : labelIn(epochLabels(formatEpoch(epoch)), epoch.kind)
             : '',
         state,
         isStateLong: state.replace(/\p{Script=Han}/gu, '  ').length > STATE_CHARACTERS_MAX,
         leads: isElected || (leads(node) && !isOld && !isMeshed),
         isWatcher: watcherIds.has(id),
         rows: [
-          ...(firstCopy ? [{ label: t('topology.card.firstCopy'), value: firstCopy }] : []),
-          ...(sources.length > 0 ? [{ label: t('topology.card.sources'), value: sources.join(', ') }] : []),
-          ...(group?.kind === 'shard' && node.location?.zone
-            ? [{ label: t('member.location.zone'), value: node.location.zone }]
-            : []),
+          ...(firstCopy ? [{ label: tr`First copy`, value: firstCopy }] : []),
+          ...(sources.length > 0 ? [{ label: tr`Follows`, value: sources.join(', ') }] : []),
+          ...(group?.kind === 'shard' && node.location?.zone ? [{ label: tr`Zone`, value: node.location.zone }] : []),
           ...rowsOf(
             node,
             report,
-            tally
-              ? t('topology.card.share', {
-                  n: format.value.number(tally.leads),
-                  all: format.value.number(tally.groups),
-                })
-              : '',
+            tally ? tr`${format.value.number(tally.leads)} of ${format.value.number(tally.groups)}` : '',
           ),
         ],
         mode: lag?.isSubscriber
-          ? t('topology.modes.logical')
+          ? tr`logical`
           : lag?.sync
-            ? t(`topology.modes.${lag.sync}`)
+            ? labelIn(TOPOLOGY_MODE_LABELS, lag.sync)
             : source && (group ?? now).rule === undefined && own?.rule !== 'primary' && !now.configuration
-              ? t(node.voter ? 'topology.modes.voter' : 'drawing.nonVoter')
+              ? node.voter
+                ? tr`voter`
+                : tr`non-voting`
               : '',
         lag: lag && !isOld ? knownOr(lagText(lag), '') : '',
       }

@@ -3,13 +3,22 @@
  * an attached cluster have only its verbs.
  */
 import { computed, shallowRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useTime } from '../../composables'
 import { actionsFor, isDestructive, isNodeAction, type NodeAction } from '../../composables/managed/actions'
 import type { ManagedClusterHandle } from '../../composables/managed/useManagedCluster'
 import { useVerbMenu } from '../../composables/operations/useVerbs'
 import { BEHAVIOURS, type Behaviour } from '#contract/agent'
+import { t } from '#core/base'
+import { MEMBER_ACTION_LABELS } from '../../composables/labels/managed'
 import type { MenuEntry } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+
+const BEHAVIOUR_ACTION_LABELS = {
+  honest: t`Restore honest behaviour`,
+  equivocate: t`Make it equivocate`,
+  forge: t`Make it forge messages`,
+  silent: t`Make it stay silent`,
+}
 
 const BEHAVIOUR_PREFIX = 'lie:'
 type MenuTarget = { readonly node: string } | { readonly from: string; readonly to: string } | null
@@ -18,24 +27,19 @@ const NO_DEGRADATION = { latencyMs: 0, jitterMs: 0, loss: 0, bytesPerSecondMax: 
 /**
  * If the protocol tolerates Byzantine faults, returns an entry for each behaviour other than the member's current one.
  */
-function byzantineEntriesFor(
-  managed: ManagedClusterHandle,
-  nodeId: string,
-  t: (key: string) => string,
-): readonly MenuEntry[] {
+function byzantineEntriesFor(managed: ManagedClusterHandle, nodeId: string): readonly MenuEntry[] {
   if (!managed.toleratesByzantine.value) return []
   const lie = managed.faults.value.find(({ fault }) => fault.kind === 'lying' && fault.nodeId === nodeId)?.fault
   const now: Behaviour = lie?.kind === 'lying' ? lie.lie : 'honest'
   return BEHAVIOURS.filter((each) => each !== now).map((each, at) => ({
     id: `${BEHAVIOUR_PREFIX}${each}`,
-    text: t(`sandbox.actions.behave.${each}`),
+    text: labelIn(BEHAVIOUR_ACTION_LABELS, each),
     danger: each !== 'honest',
     separatorBefore: at === 0,
   }))
 }
 
 export function useTopologyActions(clusterId: string, managed: ManagedClusterHandle, nameOf: (id: string) => string) {
-  const { t } = useI18n()
   const menuTarget = shallowRef<MenuTarget>(null)
   const time = useTime()
   const targetNodeId = (): string | null =>
@@ -47,7 +51,7 @@ export function useTopologyActions(clusterId: string, managed: ManagedClusterHan
     if (!menuTarget.value) return ''
     return 'node' in menuTarget.value
       ? nameOf(menuTarget.value.node)
-      : t('drawing.linkTitle', { from: nameOf(menuTarget.value.from), to: nameOf(menuTarget.value.to) })
+      : tr.context('drawing')`${nameOf(menuTarget.value.from)} to ${nameOf(menuTarget.value.to)}`
   })
   const managedEntries = computed<readonly MenuEntry[]>(() => {
     const target = menuTarget.value
@@ -58,26 +62,22 @@ export function useTopologyActions(clusterId: string, managed: ManagedClusterHan
       return [
         ...actionsFor(state).map((action) => ({
           id: action,
-          text: t(`sandbox.actions.${action}`),
+          text: labelIn(MEMBER_ACTION_LABELS, action),
           danger: isDestructive(action),
         })),
-        ...byzantineEntriesFor(managed, target.node, t),
+        ...byzantineEntriesFor(managed, target.node),
         ...verbs.entries.value.map((entry, at) => ({ ...entry, separatorBefore: at === 0 })),
       ]
     }
     const restore: readonly MenuEntry[] = cut.value.has(`${target.from}>${target.to}`)
-      ? [{ id: 'restore', text: t('sandbox.actions.restore') }]
+      ? [{ id: 'restore', text: tr`Restore the link` }]
       : []
     return [
       ...restore,
-      {
-        id: 'cutOne',
-        text: t('sandbox.actions.cutFromTo', { from: nameOf(target.from), to: nameOf(target.to) }),
-        danger: true,
-      },
-      { id: 'cutBoth', text: t('sandbox.actions.cutBoth'), danger: true },
-      { id: 'slow', text: t('sandbox.actions.slow'), separatorBefore: true },
-      { id: 'lossy', text: t('sandbox.actions.lossy') },
+      { id: 'cutOne', text: tr`Cut ${nameOf(target.from)} to ${nameOf(target.to)}`, danger: true },
+      { id: 'cutBoth', text: tr`Cut both directions`, danger: true },
+      { id: 'slow', text: tr`Add 200 ms latency`, separatorBefore: true },
+      { id: 'lossy', text: tr`Drop 20 % of messages` },
     ]
   })
   const entries = computed<readonly MenuEntry[]>(() =>

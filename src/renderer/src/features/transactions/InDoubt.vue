@@ -1,16 +1,15 @@
 <script setup lang="ts">
 /** The in-doubt transactions, oldest first, with a diagram of the selected one. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ShardsDerivation, TransactionInDoubt } from '#core/observe'
 import { useFormat } from '../../composables'
 import CommandLine from '../../components/shards/CommandLine.vue'
 import InDoubtDrawing from '../../components/shards/InDoubtDrawing.vue'
 import { DataTable, Panel, type Column } from '../../ui'
+import { tr } from '../../ui/i18n'
 
 const props = defineProps<{ shards: ShardsDerivation; name: string; isHeard: boolean }>()
 const KEYS_SHOWN_MAX = 3
-const { t } = useI18n()
 const format = useFormat()
 const selectedId = ref<string | null>(null)
 const selected = computed(
@@ -26,26 +25,22 @@ function keysOf({ holders }: TransactionInDoubt): string {
   return `${named.join(', ')}${more > 0 ? ` +${more}` : ''}`
 }
 const groupsOf = (ids: readonly number[]): string =>
-  t('transactions.doubt.groups', { groups: ids.join(', ') }, ids.length)
+  ids.length === 1 ? tr`group ${ids.join(', ')}` : tr`groups ${ids.join(', ')}`
 const columns = computed((): Column<TransactionInDoubt>[] => [
-  { id: 'id', text: t('transactions.doubt.columns.id'), isHeader: true },
-  { id: 'since', text: t('transactions.doubt.columns.since') },
-  { id: 'keys', text: t('transactions.doubt.columns.keys') },
-  {
-    id: 'yes',
-    text: t('transactions.doubt.columns.yes'),
-    value: (row) => groupsOf(row.holders.map(({ group }) => group)),
-  },
-  { id: 'waits', text: t('transactions.doubt.columns.waits') },
+  { id: 'id', text: tr`ID`, isHeader: true },
+  { id: 'since', text: tr`Since` },
+  { id: 'keys', text: tr`Locked keys` },
+  { id: 'yes', text: tr`Prepared`, value: (row) => groupsOf(row.holders.map(({ group }) => group)) },
+  { id: 'waits', text: tr`Waiting for` },
 ])
 </script>
 
 <template>
-  <Panel flush :heading="t('transactions.doubt.title')" :note="t('transactions.doubt.note')">
+  <Panel flush :heading="tr`In doubt`" :note="tr`prepared, and blocked until the outcome is known`">
     <template v-if="selected">
       <div class="scroll">
         <DataTable
-          :label="t('transactions.doubt.title')"
+          :label="tr`In doubt`"
           :rows="shards.inDoubt"
           :columns="columns"
           :row-key="(row) => row.id"
@@ -65,7 +60,7 @@ const columns = computed((): Column<TransactionInDoubt>[] => [
           <template #cell-waits="{ row }">
             <span :class="{ 'q-lost': row.isBlocked }">{{
               row.waitsFor.includes(row.coordinator)
-                ? t('transactions.doubt.decides', { group: row.coordinator })
+                ? tr`group ${row.coordinator}, the coordinator`
                 : groupsOf(row.waitsFor)
             }}</span>
           </template>
@@ -73,21 +68,21 @@ const columns = computed((): Column<TransactionInDoubt>[] => [
       </div>
       <div class="part">
         <p v-if="shards.inDoubtCount > shards.inDoubt.length" class="faint">
-          {{ t('transactions.doubt.more', { n: shards.inDoubtCount - shards.inDoubt.length }) }}
+          {{ tr`At least ${shards.inDoubtCount - shards.inDoubt.length} more are in doubt.` }}
         </p>
         <InDoubtDrawing :transaction="selected" />
         <CommandLine :words="['data', 'transactions', '--cluster', name]" />
       </div>
     </template>
-    <p v-else-if="!isHeard" class="calm">{{ t('transactions.unknown') }}</p>
+    <p v-else-if="!isHeard" class="calm">{{ tr`Unknown: no member has responded recently.` }}</p>
     <p v-else class="calm">
       {{
         unreachableGroups.length > 0
-          ? t('transactions.doubt.unheard', { groups: groupsOf(unreachableGroups) })
-          : t('transactions.doubt.none')
+          ? tr`The responding groups have no in-doubt transactions. No response from: ${groupsOf(unreachableGroups)}.`
+          : tr`No transactions are in doubt.`
       }}
       <template v-if="shards.lastWaitedMs !== null">{{
-        t('transactions.doubt.last', { time: format.span(shards.lastWaitedMs) })
+        tr`The last in-doubt transaction waited ${format.span(shards.lastWaitedMs)}.`
       }}</template>
     </p>
   </Panel>

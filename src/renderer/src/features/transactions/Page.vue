@@ -1,17 +1,16 @@
 <script setup lang="ts">
 /** In-doubt transactions and sagas at the selected time. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useClusters, useDerivation, useTime } from '../../composables'
 import { useManagedCluster } from '../../composables/managed/useManagedCluster'
 import StoppedGroups from '../../components/shards/StoppedGroups.vue'
 import { EmptyState, LoadingState, Notice, StaleBadge } from '../../ui'
+import { tr } from '../../ui/i18n'
 import InDoubt from './InDoubt.vue'
 import RunPanel from './RunPanel.vue'
 import Sagas from './Sagas.vue'
 
 const props = defineProps<{ clusterId: string }>()
-const { t } = useI18n()
 const [clusters, time] = [useClusters(), useTime()]
 const derivation = useDerivation(() => props.clusterId)
 const managed = useManagedCluster(props.clusterId)
@@ -23,13 +22,21 @@ const sagaId = ref<string | null>(null)
 
 <template>
   <LoadingState v-if="!derivation" class="page" />
-  <EmptyState v-else-if="!shards" :title="t('shards.none')" :text="t('shards.noneHint')" />
+  <EmptyState
+    v-else-if="!shards"
+    :title="tr`No slot table is available at this time`"
+    :text="tr`Only a cluster created with shards has a slot table, and at least one member must be responding.`"
+  />
   <div v-else class="page">
     <StoppedGroups class="wide" :shards="shards" :sandbox="managed" />
     <p v-if="!isCurrent" class="wide"><StaleBadge :at-ms="shards.atMs" :now-ms="time.viewMs" /></p>
     <div class="q-stack">
       <InDoubt :shards="shards" :name="name" :is-heard="isCurrent" />
-      <Notice v-if="shards.table.commit === 'three-phase'" severity="warning">{{ t('shards.create.warning') }}</Notice>
+      <Notice v-if="shards.table.commit === 'three-phase'" severity="warning">{{
+        tr.context(
+          'shards',
+        )`Three-phase commit is for learning only. During a partition, one group may commit a transaction that another aborts.`
+      }}</Notice>
       <RunPanel
         :cluster-id="clusterId"
         :name="name"

@@ -1,18 +1,19 @@
 <script setup lang="ts">
 /** Runs a transaction or a saga that the user writes, and shows its outcome. */
 import { computed, ref, shallowRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ResourceFailure } from '#contract/failure'
+import type { Text } from '#core/base'
 import { useConsole, useFailureFormatter } from '../../composables'
 import CommandLine from '../../components/shards/CommandLine.vue'
 import { Button, FailureNotice, Notice, Panel, Segmented, Select, TextInput } from '../../ui'
+import { labelIn, tr, translate } from '../../ui/i18n'
 import { EXAMPLES, type ExampleName } from './examples'
+import { RUN_EXAMPLES, RUN_KIND_LABELS, sagaOutcomeLabels, transactionOutcomeLabels } from './labels'
 
 const props = defineProps<{ clusterId: string; name: string; disabled: boolean }>()
 const emit = defineEmits<{ saga: [id: string] }>()
 const NAMES = Object.keys(EXAMPLES) as ExampleName[]
 const [ROWS_MIN, READS_SHOWN_MAX, VALUE_CHARACTERS_MAX] = [7, 20, 200]
-const { t } = useI18n()
 const [client, describeFailure] = [useConsole(), useFailureFormatter()]
 const kind = ref<'transaction' | 'saga'>('transaction')
 /** One draft per kind, so that the text survives switching between them. */
@@ -25,9 +26,8 @@ const lines = computed(() => draft.value.text.split('\n').length)
 const busy = ref(false)
 const failure = shallowRef<ResourceFailure | null>(null)
 const lastResult = shallowRef<{
-  key: string
+  text: Text
   isWell: boolean
-  words: Record<string, unknown>
   read: readonly { readonly key: string; readonly value: string | null }[]
 } | null>(null)
 const errorLine = computed(() => failure.value?.form?.line ?? null)
@@ -43,9 +43,8 @@ async function run(): Promise<void> {
     if (!result.ok) failure.value = result.error
     else
       lastResult.value = {
-        key: `saga.${result.value.outcome}`,
+        text: sagaOutcomeLabels(result.value.id ?? '')[result.value.outcome],
         isWell: result.value.outcome === 'done',
-        words: { id: result.value.id },
         read: [],
       }
     if (result.ok && result.value.id !== null) emit('saga', result.value.id)
@@ -54,10 +53,10 @@ async function run(): Promise<void> {
     if (!result.ok) failure.value = result.error
     else {
       const { outcome, id, key, groups, read } = result.value
+      const names = groups.toSorted((one, other) => one - other).join(', ')
       lastResult.value = {
-        key: `transaction.${outcome}`,
+        text: transactionOutcomeLabels({ groups: names, key: key ?? '', id: id ?? '', count: groups.length })[outcome],
         isWell: outcome === 'done',
-        words: { id, key, groups: groups.toSorted((one, other) => one - other).join(', '), count: groups.length },
         read,
       }
     }
@@ -67,22 +66,20 @@ async function run(): Promise<void> {
 </script>
 
 <template>
-  <Panel :heading="t('transactions.run.title')">
+  <Panel :heading="tr`Run`">
     <template #tools>
       <Segmented
         v-model="kind"
-        :label="t('transactions.run.kind')"
-        :options="
-          (['transaction', 'saga'] as const).map((value) => ({ value, text: t(`transactions.run.kinds.${value}`) }))
-        "
+        :label="tr`What to run`"
+        :options="(['transaction', 'saga'] as const).map((value) => ({ value, text: labelIn(RUN_KIND_LABELS, value) }))"
       />
       <Select
         :model-value="draft.example"
-        :label="t('transactions.run.example')"
+        :label="tr`Example`"
         :options="
           NAMES.filter((each) => EXAMPLES[each].kind === kind).map((value) => ({
             value,
-            text: t(`transactions.run.examples.${value}`),
+            text: labelIn(RUN_EXAMPLES, value),
           }))
         "
         @update:model-value="drafts[kind] = { example: $event, text: EXAMPLES[$event].text }"
@@ -98,14 +95,14 @@ async function run(): Promise<void> {
           mono
           wrap="off"
           :rows="Math.max(ROWS_MIN, lines + 1)"
-          :label="t('transactions.run.text')"
+          :label="tr`Request (JSON)`"
           @keydown.enter.ctrl.prevent="run"
           @keydown.enter.meta.prevent="run"
         />
       </div>
       <div class="foot">
         <Button variant="primary" :disabled="disabled" :busy="busy" aria-keyshortcuts="Control+Enter" @press="run">{{
-          t('transactions.run.run')
+          tr`Run`
         }}</Button>
         <CommandLine
           :words="[
@@ -118,9 +115,9 @@ async function run(): Promise<void> {
       </div>
       <FailureNotice v-if="failure" :words="describeFailure(failure)" />
       <Notice v-else-if="lastResult" :severity="lastResult.isWell ? 'info' : 'warning'">
-        {{ t(`transactions.run.outcomes.${lastResult.key}`, lastResult.words) }}
+        {{ translate(lastResult.text) }}
         <template v-if="lastResult.read.length > 0" #detail>
-          {{ t('transactions.run.read') }}
+          {{ tr`Values read before the writes:` }}
           <code v-for="{ key, value } of lastResult.read.slice(0, READS_SHOWN_MAX)" :key="key" class="read"
             >{{ key }} = {{ JSON.stringify(value?.slice(0, VALUE_CHARACTERS_MAX) ?? null) }}</code
           >

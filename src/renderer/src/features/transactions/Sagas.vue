@@ -1,11 +1,12 @@
 <script setup lang="ts">
 /** Lists the sagas, and shows the steps of the selected one. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isSagaFinished, type ShardSaga, type ShardsDerivation } from '#core/observe'
 import { useFormat } from '../../composables'
 import SagaDrawing from '../../components/shards/SagaDrawing.vue'
 import { Badge, Panel } from '../../ui'
+import { labelIn, tr } from '../../ui/i18n'
+import { SAGA_STATE_LABELS } from './labels'
 
 const props = defineProps<{
   sagas: readonly ShardSaga[]
@@ -14,22 +15,23 @@ const props = defineProps<{
 }>()
 const selectedId = defineModel<string | null>({ required: true })
 const TONES = { running: 'accent', 'turning-back': 'risk', done: 'ok', undone: 'neutral' } as const
-const { t } = useI18n()
 const format = useFormat()
 const selected = computed(() => props.sagas.find(({ id }) => id === selectedId.value) ?? props.sagas[0])
 const hasMore = computed(() => props.leftOut.unfinished + props.leftOut.finished > 0)
 </script>
 
 <template>
-  <Panel flush :heading="t('transactions.saga.title')" :note="t('transactions.saga.note')">
-    <p v-if="hasMore" class="over faint">{{ t('transactions.saga.more', { ...leftOut }) }}</p>
+  <Panel flush :heading="tr`Sagas`" :note="tr`unfinished and recently finished`">
+    <p v-if="hasMore" class="over faint">
+      {{ tr`Not listed: ${leftOut.unfinished} unfinished, ${leftOut.finished} recently finished.` }}
+    </p>
     <template v-if="selected">
       <ul class="list">
         <li v-for="saga of sagas" :key="saga.id">
           <button type="button" :aria-pressed="saga === selected" @click="selectedId = saga.id">
             <code>{{ saga.id }}</code>
             <Badge :tone="saga.waitsFor !== null && !isSagaFinished(saga) ? 'lost' : TONES[saga.state]">{{
-              t(`transactions.saga.states.${saga.state}`)
+              labelIn(SAGA_STATE_LABELS, saga.state)
             }}</Badge>
             <span class="keys">{{ saga.steps.flatMap(({ keys }) => keys.slice(0, 1)).join(' → ') }}</span>
             <small v-if="saga.forMs > 0" class="tabular">{{ format.span(saga.forMs) }}</small>
@@ -37,13 +39,19 @@ const hasMore = computed(() => props.leftOut.unfinished + props.leftOut.finished
         </li>
       </ul>
       <p class="over faint">
-        <span>{{ t('transactions.saga.keeper', { group: selected.group }) }}</span
-        ><span>{{ t('transactions.saga.others') }}</span>
+        <span>{{ tr`Group ${selected.group} stores the saga’s log` }}</span
+        ><span>{{ tr`Visible to other clients` }}</span>
       </p>
       <SagaDrawing :saga="selected" />
-      <p class="foot faint">{{ t('transactions.saga.hint') }}</p>
+      <p class="foot faint">
+        {{
+          tr`Compensation is retried indefinitely. A step that did not respond is retried until its outcome is known, and only then compensated.`
+        }}
+      </p>
     </template>
-    <p v-else-if="!hasMore" class="calm">{{ t(isHeard ? 'transactions.saga.none' : 'transactions.unknown') }}</p>
+    <p v-else-if="!hasMore" class="calm">
+      {{ isHeard ? tr`No saga has run recently.` : tr`Unknown: no member has responded recently.` }}
+    </p>
   </Panel>
 </template>
 

@@ -1,9 +1,11 @@
+import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
   clusterPages: [
     {
       name: 'transactions',
+      label: t`Transactions`,
       tab: 'shards',
       order: 21,
       component: () => import('./Page.vue'),

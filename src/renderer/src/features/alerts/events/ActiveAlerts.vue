@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The pending and firing alerts, at the head of the list. One that belongs to an incident leads there for advice. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { alertMembersOf, type AlertState } from '#contract/health'
 import IncidentMark from '#renderer/components/incidents/IncidentMark.vue'
 import NextStepButton from '#renderer/components/incidents/NextStepButton.vue'
@@ -12,18 +11,19 @@ import { useIncidentRows } from '#renderer/composables/incidents/useIncidentRows
 import { incidentRoute, useIncidentText } from '#renderer/composables/incidents/useIncidentText'
 import { stepOfAlert } from '#renderer/composables/operations/advice'
 import { Badge, Button, FailureNotice } from '#renderer/ui'
+import { labelIn, tr } from '#renderer/ui/i18n'
+import { INCIDENT_ALERT_LABELS } from './labels'
 import type { Filters } from './model'
 
 const props = defineProps<{ clusterId: string | undefined; filters: Filters }>()
 const PAGE_ROWS = 100
-const { t } = useI18n()
 const [clusters, time, acknowledgement] = [useClusters(), useTime(), useAcknowledgement()]
 const [formatMessage, incidentText, describe] = [useMessageFormatter(), useIncidentText(), useFailureFormatter()]
 const { alerts, rows, rules, isRead, failure } = useIncidentRows(props.clusterId)
 const rowsMax = ref(PAGE_ROWS)
 
 const sourceOf = ({ clusterId }: AlertState): string =>
-  clusters.byId(clusterId) ? clusters.nameOf(clusterId) : t('shell.product')
+  clusters.byId(clusterId) ? clusters.nameOf(clusterId) : tr`Quorate`
 const allows = (chosen: readonly string[], ...values: string[]): boolean =>
   chosen.length === 0 || values.some((value) => chosen.includes(value))
 function matches(alert: AlertState): boolean {
@@ -51,21 +51,25 @@ const shown = computed(() =>
 
 <template>
   <FailureNotice v-if="failure" :words="describe(failure)" />
-  <p v-else-if="!clusterId && !time.isLive" class="faint q-inset">{{ t('fleet.onlyLive') }}</p>
-  <ul v-if="shown.length > 0" class="active" tabindex="0" :aria-label="t('incidents.alert.active')">
+  <p v-else-if="!clusterId && !time.isLive" class="faint q-inset">
+    {{ tr`Open a cluster to see the alerts that were active at the selected time.` }}
+  </p>
+  <ul v-if="shown.length > 0" class="active" tabindex="0" :aria-label="tr`Active alerts`">
     <li v-for="{ alert, incident } of shown" :key="alert.id" class="q-row">
       <span class="state"
-        ><Badge>{{ t(`incidents.alert.${alert.silencedUntilMs === null ? alert.phase : 'silenced'}`) }}</Badge></span
+        ><Badge>{{
+          alert.silencedUntilMs === null ? labelIn(INCIDENT_ALERT_LABELS, alert.phase) : tr`silenced`
+        }}</Badge></span
       >
       <time class="mono q-muted">{{ incidentText.short(alert.sinceMs) }}</time>
       <IncidentMark :standing="alert.severity" />
       <b v-if="!clusterId">{{ sourceOf(alert) }}</b>
       <span class="what">{{ formatMessage(alert.sentence) }}</span>
-      <Badge v-if="alert.acknowledged">{{ t('fleet.states.acknowledged') }}</Badge>
+      <Badge v-if="alert.acknowledged">{{ tr`Acknowledged` }}</Badge>
       <Button v-else-if="acknowledgement.isPossible([alert])" size="s" @press="acknowledgement.sendNow([alert])">{{
-        t('incidents.acknowledge')
+        tr`Acknowledge`
       }}</Button>
-      <RouterLink v-if="incident" :to="incidentRoute(incident, clusterId)">{{ t('incidents.open') }}</RouterLink>
+      <RouterLink v-if="incident" :to="incidentRoute(incident, clusterId)">{{ tr`Open the incident` }}</RouterLink>
       <NextStepButton
         v-else-if="isRead && time.isLive && alert.phase === 'firing'"
         :step="stepOfAlert(alert, rules)"
@@ -73,7 +77,7 @@ const shown = computed(() =>
       />
     </li>
     <li v-if="matching.length > rowsMax">
-      <Button size="s" @press="rowsMax += PAGE_ROWS">{{ t('incidents.more') }}</Button>
+      <Button size="s" @press="rowsMax += PAGE_ROWS">{{ tr`Show more` }}</Button>
     </li>
   </ul>
 </template>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The active alerts of a cluster, or of all, then its events up to the selected time, newest first. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useVirtualizer } from '@tanstack/vue-virtual'
 import { ArrowUp, History, SearchX } from 'lucide-vue-next'
 import { saveFile } from '#renderer/bridge/desktop'
@@ -16,6 +15,7 @@ import {
   useToasts,
 } from '#renderer/composables'
 import { Button, DropdownMenu, EmptyState, FailureNotice, LoadingState } from '#renderer/ui'
+import { tr } from '#renderer/ui/i18n'
 import ActiveAlerts from './ActiveAlerts.vue'
 import EventRow from './EventRow.vue'
 import FilterBar from './FilterBar.vue'
@@ -26,7 +26,6 @@ import { useEvents } from './useEvents'
 
 const props = defineProps<{ clusterId: string | undefined }>()
 const text = defineModel<string>('text', { required: true })
-const { t } = useI18n()
 const describeFailure = useFailureFormatter()
 const time = useTime()
 const format = useFormat()
@@ -102,13 +101,17 @@ function toTop(): void {
 }
 async function exportAs(kind: string): Promise<void> {
   const result = await events.exportAs(kind === 'csv' ? 'csv' : 'ndjson')
-  if (!result.ok) return toasts.fail(t('events.exportFailed'), result.error)
+  if (!result.ok) return toasts.fail(tr`Could not export the events`, result.error)
   const saved = await saveFile(`events-${props.clusterId ?? 'all'}.${kind}`, result.value.text)
-  if (!saved.ok) return toasts.fail(t('page.saveFailed'), saved.error)
+  if (!saved.ok) return toasts.fail(tr`Could not save the file`, saved.error)
   if (saved.value.path !== null)
     toasts.show(
-      t('events.exported', { rows: format.value.number(result.value.rows) }, result.value.rows),
-      result.value.truncated ? t('events.truncated') : undefined,
+      result.value.rows === 1
+        ? tr`${format.value.number(result.value.rows)} event saved`
+        : tr`${format.value.number(result.value.rows)} events saved`,
+      result.value.truncated
+        ? tr`The file contains only some of the events. Narrow the filters to export the rest.`
+        : undefined,
     )
 }
 function onKey(event: KeyboardEvent): void {
@@ -122,8 +125,10 @@ function onKey(event: KeyboardEvent): void {
   requestAnimationFrame(() => scroller.value?.querySelector<HTMLElement>(`[data-index="${next}"] button`)?.focus())
 }
 useKeys(
-  () => t('events.title'),
-  () => [{ keys: 'P', text: t('events.keys.pause'), run: () => (paused.value ? toTop() : (paused.value = true)) }],
+  () => tr`Events`,
+  () => [
+    { keys: 'P', text: tr`Pause or resume the list`, run: () => (paused.value ? toTop() : (paused.value = true)) },
+  ],
 )
 </script>
 
@@ -138,44 +143,47 @@ useKeys(
         variant="quiet"
         :aria-pressed="paused"
         @press="paused ? toTop() : (paused = true)"
-        >{{ paused ? t('events.resume') : t('events.pause') }}</Button
+        >{{ paused ? tr`Resume` : tr`Pause` }}</Button
       >
       <DropdownMenu
         :entries="[
           { id: 'csv', text: 'CSV' },
           { id: 'ndjson', text: 'NDJSON' },
         ]"
-        :heading="t('events.exportHint')"
+        :heading="tr`Export the filtered events as`"
         @choose="exportAs"
       >
-        <template #trigger><Button size="s">{{ t('events.export') }}…</Button></template>
+        <template #trigger><Button size="s">{{ tr`Export` }}…</Button></template>
       </DropdownMenu>
     </header>
     <ActiveAlerts :cluster-id="clusterId" :filters="filters" />
     <FailureNotice
       v-if="events.failure.value"
       :words="describeFailure(events.failure.value)"
-      :title="t('events.unavailable')"
+      :title="tr`Could not load events`"
     >
-      <template #actions><Button size="s" @press="events.retry">{{ t('page.retry') }}</Button></template>
+      <template #actions><Button size="s" @press="events.retry">{{ tr`Try again` }}</Button></template>
     </FailureNotice>
     <p v-if="events.list.value.waiting.length > 0" class="waiting" role="status">
       <Button size="s" variant="primary" @press="toTop"
         ><template #icon><ArrowUp :size="13" aria-hidden="true" /></template
         >{{
-          t('events.waiting', { count: events.list.value.waiting.length }, events.list.value.waiting.length)
+          events.list.value.waiting.length === 1 ? tr`1 new event` : tr`${events.list.value.waiting.length} new events`
         }}</Button
       >
     </p>
     <LoadingState v-if="rows.length === 0 && events.loading.value" class="pad" :rows="8" />
-    <EmptyState v-else-if="rows.length === 0 && isFiltering(filters)" :icon="SearchX" :title="t('events.noneMatch')"
-      ><Button @press="filters = NO_FILTERS">{{ t('events.clear') }}</Button></EmptyState
+    <EmptyState
+      v-else-if="rows.length === 0 && isFiltering(filters)"
+      :icon="SearchX"
+      :title="tr`No event matches the filters`"
+      ><Button @press="filters = NO_FILTERS">{{ tr`Clear filters` }}</Button></EmptyState
     >
     <EmptyState
       v-else-if="rows.length === 0 && !events.failure.value"
       :icon="History"
-      :title="t('events.none')"
-      :text="t('events.noneHint')"
+      :title="tr`No events yet`"
+      :text="tr`Elections, failures, faults and alerts are listed here as they happen.`"
     />
     <div
       v-else
@@ -183,7 +191,7 @@ useKeys(
       class="scroller"
       role="region"
       tabindex="-1"
-      :aria-label="t('events.title')"
+      :aria-label="tr`Events`"
       @scroll.passive="onScroll"
       @keydown="onKey"
     >
@@ -215,8 +223,10 @@ useKeys(
           />
         </li>
       </ul>
-      <p v-if="events.list.value.more" class="end">{{ t('page.loading') }}</p>
-      <p v-else-if="rows.length >= ROWS_MAX" class="end">{{ t('many.olderEvents') }}</p>
+      <p v-if="events.list.value.more" class="end">{{ tr`Loading…` }}</p>
+      <p v-else-if="rows.length >= ROWS_MAX" class="end">
+        {{ tr`The list ends here. For older events, use a filter or move the time bar.` }}
+      </p>
     </div>
   </div>
 </template>

@@ -1,38 +1,43 @@
 <script setup lang="ts">
 /** One event: time, severity, member and message. A click seeks to its time. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { CircleAlert, Dot, OctagonAlert } from 'lucide-vue-next'
 import type { RecordedEvent } from '#contract/history'
+import { t } from '#core/base'
 import { useFormat, useMessageFormatter } from '#renderer/composables'
 import { isNewPrimary } from '#renderer/composables/incidents/model'
+import { findLabel, labelIn, locale, tr, type Labels } from '#renderer/ui/i18n'
 import { dateFormat } from '#renderer/ui/intl'
+import { ALERT_SEVERITY_LABELS, EVENT_KIND_LABELS } from './labels'
 
 const props = defineProps<{ event: RecordedEvent; name: string | null; day: boolean; current: boolean }>()
 const emit = defineEmits<{ open: [atMs: number] }>()
-const i18n = useI18n()
-const { t, locale } = i18n
 const formatMessage = useMessageFormatter()
 const format = useFormat()
 const icon = computed(() => ({ info: Dot, warning: CircleAlert, critical: OctagonAlert })[props.event.severity])
 const dayText = computed(() => dateFormat(locale.value, { month: 'short', day: 'numeric' }).format(props.event.atMs))
 const millis = computed(() => String(props.event.atMs % 1000).padStart(3, '0'))
+const alertLabels = (what: string): Labels => ({
+  'alert-fired': t`Alert: ${what}`,
+  'alert-escalated': t`Escalated: ${what}`,
+  'alert-resolved': t`Resolved: ${what}`,
+  'alert-closed': t`No longer observed: ${what}`,
+  'alert-acknowledged': t`Acknowledged: ${what}`,
+  'alert-silenced': t`Silenced: ${what}`,
+  'alert-unsilenced': t`Silence ended: ${what}`,
+})
 /** An alert's message describes the condition, so it is prefixed with whether the alert fired or was resolved. */
 const what = computed(() => {
   const message = formatMessage(props.event.sentence)
-  return i18n.te(`events.alerts.${props.event.kind}`)
-    ? t(`events.alerts.${props.event.kind}`, { what: message })
-    : message
+  return findLabel(alertLabels(message), props.event.kind) ?? message
 })
 const kindText = computed(() =>
   isNewPrimary(props.event.sentence)
-    ? t('standbys.newPrimary')
-    : i18n.te(`events.kinds.${props.event.kind}`)
-      ? t(`events.kinds.${props.event.kind}`)
-      : props.event.kind,
+    ? tr`new primary`
+    : (findLabel(EVENT_KIND_LABELS, props.event.kind) ?? props.event.kind),
 )
 const severity = computed(() => props.event.severity)
-const labels = computed(() => ({ goTo: t('events.goTo'), severity: t(`alerts.severity.${severity.value}`) }))
+const labels = computed(() => ({ goTo: tr`Go to this time`, severity: labelIn(ALERT_SEVERITY_LABELS, severity.value) }))
 </script>
 
 <template>

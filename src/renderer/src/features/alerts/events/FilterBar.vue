@@ -1,14 +1,14 @@
 <script setup lang="ts">
 /** Event filters as chips. Each selection narrows the list; with none, all events are shown. */
-import { useI18n } from 'vue-i18n'
 import { X } from 'lucide-vue-next'
 import { SEVERITIES } from '#contract/receivers'
 import { Button } from '#renderer/ui'
+import { labelIn, tr } from '#renderer/ui/i18n'
+import { ALERT_SEVERITY_LABELS, EVENT_GROUP_LABELS } from './labels'
 import { isFiltering, KIND_GROUP_NAMES, kindsOf, NO_FILTERS, toggled, type Filters, type KindGroup } from './model'
 
 const filters = defineModel<Filters>({ required: true })
 defineProps<{ members: readonly { readonly id: string; readonly name: string }[] }>()
-const { t } = useI18n()
 
 const hasGroup = (group: KindGroup): boolean => kindsOf([group]).every((kind) => filters.value.kinds.includes(kind))
 function toggleGroup(group: KindGroup): void {
@@ -18,8 +18,8 @@ function toggleGroup(group: KindGroup): void {
 </script>
 
 <template>
-  <div class="filters" role="group" :aria-label="t('events.filters')">
-    <ul class="chips" :aria-label="t('events.severity')">
+  <div class="filters" role="group" :aria-label="tr`Filters`">
+    <ul class="chips" :aria-label="tr`Severity`">
       <li v-for="severity of SEVERITIES.toReversed()" :key="severity">
         <button
           type="button"
@@ -28,18 +28,18 @@ function toggleGroup(group: KindGroup): void {
           :aria-pressed="filters.severities.includes(severity)"
           @click="filters = { ...filters, severities: toggled(filters.severities, severity) }"
         >
-          {{ t(`alerts.severity.${severity}`) }}
+          {{ labelIn(ALERT_SEVERITY_LABELS, severity) }}
         </button>
       </li>
     </ul>
-    <ul class="chips" :aria-label="t('events.kind')">
+    <ul class="chips" :aria-label="tr.context('events')`Type`">
       <li v-for="group of KIND_GROUP_NAMES" :key="group">
         <button type="button" class="chip" :aria-pressed="hasGroup(group)" @click="toggleGroup(group)">
-          {{ t(`events.groups.${group}`) }}
+          {{ labelIn(EVENT_GROUP_LABELS, group) }}
         </button>
       </li>
     </ul>
-    <ul v-if="members.length > 0 && members.length <= 12" class="chips" :aria-label="t('events.member')">
+    <ul v-if="members.length > 0 && members.length <= 12" class="chips" :aria-label="tr.context('events')`Member`">
       <li v-for="member of members" :key="member.id">
         <button
           type="button"
@@ -52,7 +52,7 @@ function toggleGroup(group: KindGroup): void {
       </li>
     </ul>
     <Button v-if="isFiltering(filters)" size="s" variant="quiet" @press="filters = NO_FILTERS"
-      ><template #icon><X :size="13" aria-hidden="true" /></template>{{ t('events.clear') }}</Button
+      ><template #icon><X :size="13" aria-hidden="true" /></template>{{ tr`Clear filters` }}</Button
     >
   </div>
 </template>

@@ -1,15 +1,14 @@
 <script setup lang="ts">
 /** The header above an incident's events. It collapses them and links to the incident. */
-import { useI18n } from 'vue-i18n'
 import { ChevronRight } from 'lucide-vue-next'
 import type { Incident } from '#contract/incidents'
 import IncidentMark from '#renderer/components/incidents/IncidentMark.vue'
 import { incidentStatusAt } from '#renderer/composables/incidents/model'
 import { incidentRoute, useIncidentText } from '#renderer/composables/incidents/useIncidentText'
+import { tr } from '#renderer/ui/i18n'
 
 defineProps<{ incident: Incident; viewMs: number | null; folded: boolean }>()
 const emit = defineEmits<{ toggle: [incidentId: string] }>()
-const { t } = useI18n()
 const incidentText = useIncidentText()
 </script>
 
@@ -22,7 +21,7 @@ const incidentText = useIncidentText()
       />
       <span class="said" :title="incidentText.line(incident)">{{ incidentText.line(incident) }}</span>
     </button>
-    <RouterLink :to="incidentRoute(incident)">{{ t('incidents.open') }}</RouterLink>
+    <RouterLink :to="incidentRoute(incident)">{{ tr`Open the incident` }}</RouterLink>
   </div>
 </template>
 

@@ -1,13 +1,16 @@
 <script setup lang="ts">
 /** The log of the former primary, which ends in the lost writes, and that of the new one, which forks before them. */
-import { useI18n } from 'vue-i18n'
+import { tr } from '#renderer/ui/i18n'
 
 defineProps<{ former: string; successor: string; amount: string; formerEpoch: string; newEpoch: string }>()
-const { t } = useI18n()
 </script>
 
 <template>
-  <div class="fork" role="img" :aria-label="t('incidents.loss.drawing', { former, successor, amount })">
+  <div
+    class="fork"
+    role="img"
+    :aria-label="tr`The logs have diverged. ${former} had writes that ${successor} lacks: ${amount}.`"
+  >
     <small>{{ formerEpoch }}</small>
     <b class="amount q-lost">{{ amount }}</b>
     <svg viewBox="0 0 200 56">

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The course of an incident, then what people did about it. An entry opens its moment; later ones are dimmed. */
 import { computed, ref, type Component } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { personOf } from '#contract/approvals'
 import { Bell, Check, Crown, EyeOff, FlaskConical, MessageSquare, Server, Unlink, Wrench } from 'lucide-vue-next'
 import { isNoLongerObserved, NOTE_LIMITS, type IncidentPart } from '#contract/incidents'
@@ -14,6 +13,8 @@ import { omittedPartCount } from '#renderer/composables/incidents/model'
 import { acknowledgementsOf, isRecorded, type IncidentRow } from '#renderer/composables/incidents/rows'
 import { useIncidentText } from '#renderer/composables/incidents/useIncidentText'
 import { Field, Panel, TextInput } from '#renderer/ui'
+import { labelIn, tr } from '#renderer/ui/i18n'
+import { ACTIVITY_HEADINGS } from './labels'
 
 interface Entry {
   readonly atMs: number
@@ -34,7 +35,6 @@ const ICONS = {
   unseen: EyeOff,
 } as const
 const FOLDED_MAX = 8
-const { t } = useI18n()
 const [access, client, clusters, moments, time] = [useAccess(), useConsole(), useClusters(), useMoments(), useTime()]
 const [formatMessage, incidentText] = [useMessageFormatter(), useIncidentText()]
 const incident = computed(() => props.row.incident)
@@ -43,15 +43,13 @@ function alertNoteOf({ alertId, atMs }: IncidentPart): string {
   if (alertId === undefined || atMs > (time.viewMs ?? Infinity)) return ''
   const { dependents } = incident.value
   const alert = props.row.alerts.find(({ id }) => id === alertId)
-  if (!alert && isNoLongerObserved(incident.value)) return t('incidents.alert.unobserved')
+  if (!alert && isNoLongerObserved(incident.value)) return tr`no longer observed`
   // Past alerts are known of one cluster only.
-  if (!alert) return dependents && !time.isLive ? '' : t('incidents.alert.resolved')
+  if (!alert) return dependents && !time.isLive ? '' : tr`resolved`
   const members = moments.membersOf(alert.clusterId)
-  const names = members
-    .flatMap(({ nodeId, name }) => (alert.by.includes(nodeId) ? name : []))
-    .join(t('incidents.comma'))
-  const state = t(alert.silencedUntilMs === null ? 'incidents.alert.firing' : 'incidents.alert.silenced')
-  return names && !alert.by.includes(CONSOLE) ? `${t('incidents.by', { names })} · ${state}` : state
+  const names = members.flatMap(({ nodeId, name }) => (alert.by.includes(nodeId) ? name : [])).join(tr`, `)
+  const state = alert.silencedUntilMs === null ? tr`firing` : tr`silenced`
+  return names && !alert.by.includes(CONSOLE) ? `${tr`reported by ${names}`} · ${state}` : state
 }
 
 const showsAll = ref(false)
@@ -78,11 +76,7 @@ const done = computed((): Entry[] => {
       icon: kind === 'action' ? Wrench : Check,
       text: formatMessage(sentence),
     })),
-    ...notes.map(({ atMs, by, text }) => ({
-      atMs,
-      icon: MessageSquare,
-      text: t('incidents.report.fact', { name: personOf(by), text }),
-    })),
+    ...notes.map(({ atMs, by, text }) => ({ atMs, icon: MessageSquare, text: tr`${personOf(by)}: ${text}` })),
   ].sort((one, other) => one.atMs - other.atMs)
 })
 
@@ -91,7 +85,7 @@ const addNote = () => client.call('incidents.note', { incidentId: incident.value
 </script>
 
 <template>
-  <Panel flush :heading="t('incidents.activity')">
+  <Panel flush :heading="tr.context('incidents')`Activity`">
     <template #tools>
       <button
         v-if="incident.parts.length > FOLDED_MAX"
@@ -100,7 +94,7 @@ const addNote = () => client.call('incidents.note', { incidentId: incident.value
         :aria-expanded="showsAll"
         @click="showsAll = !showsAll"
       >
-        {{ showsAll ? t('incidents.fewer') : t('incidents.showAll', { n: incident.parts.length }) }}
+        {{ showsAll ? tr`Show fewer` : tr`Show all ${incident.parts.length}` }}
       </button>
       <button
         v-if="isRecorded(incident) && access.can('operate', incident.clusterId)"
@@ -108,20 +102,20 @@ const addNote = () => client.call('incidents.note', { incidentId: incident.value
         class="q-link"
         @click="isNoting = true"
       >
-        {{ t('incidents.addNote') }}
+        {{ tr`Add note` }}
       </button>
     </template>
     <div class="q-divided">
       <template v-for="(entries, name) in { course, done }" :key="name">
         <div v-if="entries.length > 0" class="entries">
-          <h3 v-if="name === 'done'">{{ t('incidents.done') }}</h3>
-          <ol :aria-label="t(`incidents.${name}`)">
+          <h3 v-if="name === 'done'">{{ tr.context('incidents')`What was done` }}</h3>
+          <ol :aria-label="labelIn(ACTIVITY_HEADINGS, name)">
             <li
               v-for="({ atMs, icon, text, note, clusterId }, at) of entries"
               :key="at"
               :class="{ later: atMs > (time.viewMs ?? Infinity) }"
             >
-              <button type="button" :title="t('incidents.openMoment')" @click="$emit('open', atMs, clusterId)">
+              <button type="button" :title="tr`Go to this time`" @click="$emit('open', atMs, clusterId)">
                 <time>{{ incidentText.short(atMs) }}</time>
               </button>
               <component :is="icon" :size="14" aria-hidden="true" />
@@ -131,7 +125,7 @@ const addNote = () => client.call('incidents.note', { incidentId: incident.value
               <small v-if="note">{{ note }}</small>
             </li>
             <li v-if="name === 'course' && showsAll && omittedPartCount(incident) > 0" class="faint">
-              {{ t('incidents.leftOut', { count: omittedPartCount(incident) }) }}
+              {{ tr`${omittedPartCount(incident)} more in the event list.` }}
             </li>
           </ol>
         </div>
@@ -148,14 +142,14 @@ const addNote = () => client.call('incidents.note', { incidentId: incident.value
     />
     <FormDialog
       v-if="isNoting"
-      :title="t('incidents.addNote')"
-      :action="t('incidents.addNote')"
+      :title="tr`Add note`"
+      :action="tr`Add note`"
       :disabled="draft.trim() === ''"
       :send="addNote"
       @done="draft = ''"
       @close="isNoting = false"
     >
-      <Field :label="t('incidents.newNote')"
+      <Field :label="tr`What others should know`"
         ><TextInput v-model="draft" :maxlength="NOTE_LIMITS.charactersMax"
       /></Field>
     </FormDialog>

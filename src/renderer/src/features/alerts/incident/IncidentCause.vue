@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Why an incident happened: the chain, the lines behind each link for an operator, and what could not be read. */
 import { computed, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import {
   newMessages,
   quotedLines,
@@ -14,18 +13,16 @@ import type { Incident } from '#contract/incidents'
 import { causeQuotation, proofRows } from '#contract/judgement-fields'
 import { textOf } from '#core/base'
 import { useMessageFormatter } from '#renderer/composables'
-import { useTranslation } from '#renderer/composables/message/useTranslation'
 import { Panel } from '#renderer/ui'
 import HostAccessButton from '#renderer/components/hosts/HostAccessButton.vue'
 import QuotedLines from '#renderer/components/incidents/QuotedLines.vue'
+import { tr, translate } from '#renderer/ui/i18n'
 import Observed from './Observed.vue'
 import type { SavedEvidence } from './useEvidence'
 
 const props = defineProps<{ incident: Incident; saved: SavedEvidence }>()
 const NO_DIAGNOSIS: Diagnosis = { chain: [], unread: [], savedLines: 0 }
-const { t } = useI18n()
 const formatMessage = useMessageFormatter()
-const translate = useTranslation()
 
 const diagnosis = computed(() => props.incident.diagnosis ?? NO_DIAGNOSIS)
 const cause = computed(() => props.incident.judgement.cause)
@@ -51,14 +48,18 @@ const observed = computed(() => props.incident.what.filter(({ key }) => key !== 
 const note = computed(() => {
   const { savedLines } = diagnosis.value
   if (savedLines === 0) return ''
-  if (props.saved.lacksLines) return t('recordings.noLogs')
-  return props.saved.mayQuote ? t('incidents.why.saved', savedLines) : t('incidents.why.needsOperator')
+  if (props.saved.lacksLines) return tr`This recording has no log lines`
+  return props.saved.mayQuote
+    ? savedLines === 1
+      ? tr`1 saved log line`
+      : tr`${savedLines} saved log lines, merged by corrected time`
+    : tr`You need the operator role to see log lines`
 })
 const facts = computed(() => evidence.value?.members.flatMap(savedFacts) ?? [])
 </script>
 
 <template>
-  <Panel :heading="t('incidents.why.title')" :note="note">
+  <Panel :heading="tr`Why it happened`" :note="note">
     <template #tools>
       <button
         v-if="saved.mayQuote && diagnosis.savedLines + facts.length > 0"
@@ -67,7 +68,7 @@ const facts = computed(() => evidence.value?.members.flatMap(savedFacts) ?? [])
         :aria-expanded="showsAll"
         @click="showsAll = !showsAll"
       >
-        {{ t(showsAll ? 'incidents.why.hide' : 'incidents.why.show') }}
+        {{ showsAll ? tr`Hide the evidence` : tr`Show all evidence` }}
       </button>
     </template>
     <div class="q-stack tight">
@@ -91,12 +92,12 @@ const facts = computed(() => evidence.value?.members.flatMap(savedFacts) ?? [])
         </li>
       </ol>
       <details v-if="quotations.length > 0" :open="!root?.lineIds.length">
-        <summary>{{ t('incidents.why.quotations', { count: quotations.length }) }}</summary>
+        <summary>{{ tr`New in the logs (${quotations.length})` }}</summary>
         <QuotedLines :lines="quotations" with-detail />
       </details>
       <p v-if="saved.failure" role="alert">{{ translate(textOf(saved.failure, 'message')) }}</p>
       <details v-if="observed.length > 0" :open="!root">
-        <summary>{{ t('incidents.why.observed') }}</summary>
+        <summary>{{ tr`What Quorate observed` }}</summary>
         <p v-for="(sentence, at) of observed" :key="at">{{ formatMessage(sentence) }}</p>
       </details>
       <details v-if="claims.length > 0" data-testid="proofs">
@@ -114,14 +115,14 @@ const facts = computed(() => evidence.value?.members.flatMap(savedFacts) ?? [])
         </dl>
       </details>
       <details v-if="diagnosis.unread.length > 0" :open="!isExplained">
-        <summary>{{ t('incidents.why.unread', { count: diagnosis.unread.length }) }}</summary>
+        <summary>{{ tr`Could not be read (${diagnosis.unread.length})` }}</summary>
         <p v-for="(each, at) of diagnosis.unread" :key="at">
           <b>{{ formatMessage(unreadMessage(each)) }}</b> {{ translate(textOf(each, 'message')) }}
           <template v-if="each.code !== 'no-host'">{{ translate(textOf(each, 'hint')) }}</template>
         </p>
         <HostAccessButton v-if="withoutAccess" :cluster-id="withoutAccess" size="s" />
       </details>
-      <div v-if="showsAll" class="saved" role="group" tabindex="0" :aria-label="t('incidents.why.evidence')">
+      <div v-if="showsAll" class="saved" role="group" tabindex="0" :aria-label="tr`Saved evidence`">
         <Observed v-for="({ atMs, sentence }, at) of facts" :key="at" :at-ms="atMs" :sentence="sentence" />
         <QuotedLines :lines="quotedLines(evidence)" with-detail />
       </div></div

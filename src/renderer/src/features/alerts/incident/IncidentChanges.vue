@@ -1,13 +1,12 @@
 <script setup lang="ts">
 /** What changed before an incident, and what could not be compared. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { changeCaveats, changeTime, type Incident } from '#contract/incidents'
 import { useFormat, useMessageFormatter } from '#renderer/composables'
 import { Panel } from '#renderer/ui'
+import { tr } from '#renderer/ui/i18n'
 
 const props = defineProps<{ incident: Incident }>()
-const { t } = useI18n()
 const format = useFormat()
 const formatMessage = useMessageFormatter()
 const changes = computed(() => props.incident.changedFirst ?? [])
@@ -16,7 +15,7 @@ const formatTime = (atMs: number): string => format.value.when(atMs, props.incid
 </script>
 
 <template>
-  <Panel v-if="changes.length + caveats.length > 0" :heading="t('incidents.changedFirst')">
+  <Panel v-if="changes.length + caveats.length > 0" :heading="tr`What changed first`">
     <div class="q-stack">
       <dl v-if="changes.length > 0" class="q-facts">
         <template v-for="(change, at) of changes" :key="at">
@@ -24,9 +23,9 @@ const formatTime = (atMs: number): string => format.value.when(atMs, props.incid
           <dd>{{ formatMessage(change.sentence) }}</dd>
         </template>
       </dl>
-      <p v-else>{{ t('incidents.noChanges') }}</p>
+      <p v-else>{{ tr`No change was found.` }}</p>
       <details v-if="caveats.length > 0">
-        <summary>{{ t('incidents.changeCaveats') }}</summary>
+        <summary>{{ tr`What this list leaves out` }}</summary>
         <p v-for="({ sentence, grant }, at) of caveats" :key="at">
           {{ formatMessage(sentence) }}
           <code v-if="grant">{{ grant }}</code>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Writes, traffic and lag from before an incident until after it. What was not recorded takes no space. */
 import { computed, defineAsyncComponent } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { untilRecovery, type Incident } from '#contract/incidents'
 import MemberLegend from '#renderer/components/charts/MemberLegend.vue'
 import { useClusters, useTime } from '#renderer/composables'
@@ -12,11 +11,11 @@ import { useMemberMetrics, useMetricFormatter } from '#renderer/composables/metr
 import { useStable } from '#renderer/composables/moments/useStable'
 import { useTerms } from '#renderer/composables/state/useTerms'
 import { Panel } from '#renderer/ui'
+import { locale, tr } from '#renderer/ui/i18n'
 
 const props = defineProps<{ clusterId: string; incident: Incident }>()
 const TimeChart = defineAsyncComponent(() => import('#renderer/components/charts/TimeChart.vue'))
 const LIMITS = { leadMsMin: 20_000, marginMsMin: 120_000, marginShare: 0.25, linesMax: 9 } as const
-const { t, locale } = useI18n()
 const [time, { own }] = [useTime(), useTerms(() => props.clusterId)]
 const { titleOf, textOf } = useMetricFormatter(props.clusterId)
 
@@ -47,7 +46,7 @@ const charts = computed(() => chartsOf(null).filter(({ isEmpty }) => !isEmpty))
 </script>
 
 <template>
-  <Panel v-if="charts.length > 0" :heading="t('incidents.charts')">
+  <Panel v-if="charts.length > 0" :heading="tr`Traffic and lag`">
     <template #tools><MemberLegend v-model="highlighted" :members="charted" /></template>
     <div class="q-columns">
       <div v-for="{ row, lines, ceiling } of charts" :key="row.id" class="tile">
@@ -65,7 +64,7 @@ const charts = computed(() => chartsOf(null).filter(({ isEmpty }) => !isEmpty))
           :locale="locale"
           :moment-ms="time.viewMs"
           :marks="marks"
-          :no-value-text="t('page.noValue')"
+          :no-value-text="tr`not measured`"
           @seek="time.goTo"
         />
       </div>

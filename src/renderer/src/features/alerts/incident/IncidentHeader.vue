@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The title, severity and fields of an incident. The slot holds its tools. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { personOf } from '#contract/approvals'
 import { ChevronRight } from 'lucide-vue-next'
 import type { Evidence } from '#contract/diagnosis'
@@ -18,12 +17,13 @@ import {
   type IncidentRow,
 } from '#renderer/composables/incidents/rows'
 import { useIncidentText } from '#renderer/composables/incidents/useIncidentText'
+import { INCIDENT_STANDING_LABELS } from '#renderer/composables/labels/incidents'
 import { Badge } from '#renderer/ui'
+import { labelIn, tr } from '#renderer/ui/i18n'
 
 const props = defineProps<{ clusterId: string; row: IncidentRow; evidence: Evidence | null }>()
 defineEmits<{ open: [atMs: number] }>()
 const TONES = { critical: 'lost', warning: 'risk', info: 'neutral' } as const
-const { t } = useI18n()
 const [clusters, time, format, incidentText] = [useClusters(), useTime(), useFormat(), useIncidentText()]
 const incident = computed(() => props.row.incident)
 const severity = computed(() => incident.value.judgement.severity)
@@ -32,34 +32,31 @@ function stateText(): string {
   const { alerts, state } = props.row
   const silenceEndMs = Math.min(...alerts.map(({ silencedUntilMs }) => silencedUntilMs ?? Infinity))
   const last = acknowledgementsOf(props.row).findLast(({ atMs }) => atMs <= (time.viewMs ?? Infinity))
-  if (state === 'unacknowledged') return t('incidents.unseen')
+  if (state === 'unacknowledged') return tr`not acknowledged`
   if (state === 'silenced')
-    return silenceEndMs < Infinity
-      ? t('incidents.silentUntil', { when: incidentText.short(silenceEndMs) })
-      : t('incidents.alert.silenced')
+    return silenceEndMs < Infinity ? tr`silenced until ${incidentText.short(silenceEndMs)}` : tr`silenced`
   return last
-    ? t(last.by ? 'incidents.seenBy' : 'incidents.seen', {
-        when: incidentText.short(last.atMs),
-        name: personOf(last.by ?? ''),
-      })
+    ? last.by
+      ? tr`acknowledged ${incidentText.short(last.atMs)} by ${personOf(last.by ?? '')}`
+      : tr`acknowledged ${incidentText.short(last.atMs)}`
     : ''
 }
 const life = computed(() => {
   const { sinceMs, untilMs, dependents, judgement } = incident.value
   return [
-    dependents && affectedClusterIds(incident.value).map(clusters.nameOf).join(t('incidents.comma')),
-    incident.value.isStartUnknown
-      ? t('incidents.sinceBefore', { when: format.value.when(sinceMs) })
-      : format.value.when(sinceMs),
+    dependents &&
+      affectedClusterIds(incident.value)
+        .map(clusters.nameOf)
+        .join(tr`, `),
+    incident.value.isStartUnknown ? tr`since before ${format.value.when(sinceMs)}` : format.value.when(sinceMs),
     untilMs === null
-      ? t('incidents.openFor', { span: format.value.duration(Math.max(1_000, time.knownUntilMs - sinceMs)) })
-      : t(isNoLongerObserved(incident.value) ? 'incidents.unobservedAt' : 'incidents.overAt', {
-          when: format.value.when(untilMs),
-          span: incidentText.lasted(incident.value),
-        }),
-    judgement.occurrences > 1 && t('incidents.times', { n: judgement.occurrences }),
+      ? tr`open for ${format.value.duration(Math.max(1_000, time.knownUntilMs - sinceMs))}`
+      : isNoLongerObserved(incident.value)
+        ? tr`no longer observed since ${format.value.when(untilMs)}`
+        : tr`resolved at ${format.value.when(untilMs)} · lasted ${incidentText.lasted(incident.value)}`,
+    judgement.occurrences > 1 && tr`${judgement.occurrences} times`,
     stateText(),
-    isSettled(props.row) && t('incidents.step.none'),
+    isSettled(props.row) && tr`Nothing is left to do`,
   ]
     .filter(Boolean)
     .join(' · ')
@@ -69,22 +66,20 @@ const life = computed(() => {
 <template>
   <div class="summary" :class="statusOf(row)">
     <p class="q-row faint tabular">
-      <RouterLink class="q-link" :to="{ name: 'incidents', params: { clusterId } }">{{
-        t('incidents.all')
-      }}</RouterLink>
+      <RouterLink class="q-link" :to="{ name: 'incidents', params: { clusterId } }">{{ tr`All incidents` }}</RouterLink>
       <ChevronRight :size="12" aria-hidden="true" />
       <span>{{ life }}</span>
       <button type="button" class="q-link" @click="$emit('open', visibleAtMs(incident))">
-        {{ t('incidents.openMoment') }}
+        {{ tr`Go to this time` }}
       </button>
     </p>
     <div class="q-row">
       <div class="title">
         <IncidentMark :standing="statusOf(row)" :size-px="20" />
         <h2>{{ incidentText.title(incident) }}</h2>
-        <Badge :tone="TONES[severity]">{{ t(`incidents.standing.${severity}`) }}</Badge>
-        <Badge v-if="incident.reconstructed">{{ t('incidents.reconstructed') }}</Badge>
-        <Badge v-if="incident.isRecovering">{{ t('incidents.recovering') }}</Badge>
+        <Badge :tone="TONES[severity]">{{ labelIn(INCIDENT_STANDING_LABELS, severity) }}</Badge>
+        <Badge v-if="incident.reconstructed">{{ tr`Reconstructed` }}</Badge>
+        <Badge v-if="incident.isRecovering">{{ tr`Recovering` }}</Badge>
       </div>
       <slot />
     </div>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Acknowledges, silences, reports and exports an incident. `?silence` opens the silence form. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { BellOff, FileText, Film } from 'lucide-vue-next'
 import { saveFile } from '#renderer/bridge/desktop'
 import FormDialog from '#renderer/components/editing/FormDialog.vue'
@@ -11,13 +10,13 @@ import { isRecorded, type IncidentRow } from '#renderer/composables/incidents/ro
 import { useAcknowledgement } from '#renderer/composables/incidents/useAcknowledgement'
 import { useIncidentText } from '#renderer/composables/incidents/useIncidentText'
 import { Button, DropdownMenu, Field, TextInput } from '#renderer/ui'
+import { locale, tr } from '#renderer/ui/i18n'
 import SilenceForm from '../SilenceForm.vue'
 import { useQueryFlag } from './useQueryFlag'
 
 const props = defineProps<{ clusterId: string; row: IncidentRow }>()
 /** `leave`: the focused button will be gone when its dialog closes, so the focus needs another place to return to. */
 const emit = defineEmits<{ leave: [] }>()
-const { t, locale } = useI18n()
 const [access, client, time, toasts] = [useAccess(), useConsole(), useTime(), useToasts()]
 const [acknowledgement, incidentText] = [useAcknowledgement(), useIncidentText()]
 const incident = computed(() => props.row.incident)
@@ -45,27 +44,25 @@ const silenceScope = computed(() => {
 })
 
 const canSave = computed(() => isRecorded(incident.value) && !time.recording)
-const reports = computed(() =>
-  ['copy', ...(canSave.value ? ['save'] : [])].map((id) => ({ id, text: t(`incidents.${id}`) })),
-)
+const reports = computed(() => [
+  { id: 'copy', text: tr`Copy the report` },
+  ...(canSave.value ? [{ id: 'save', text: tr`Save as HTML…` }] : []),
+])
 async function copyReport(): Promise<void> {
   const outcome = await navigator.clipboard.writeText(incidentText.report(incident.value, time.knownUntilMs)).then(
-    () => 'copied',
-    () => 'notCopied',
+    () => tr`Copied`,
+    () => tr`Not copied`,
   )
-  toasts.show(t(`ui.${outcome}`))
+  toasts.show(outcome)
 }
 async function saveReport(): Promise<void> {
   const incidentId = incident.value.id
   isSaving.value = true
-  const report = await client.call('incidents.report', {
-    incidentId,
-    language: locale.value === 'zh-CN' ? 'zh-CN' : 'en',
-  })
+  const report = await client.call('incidents.report', { incidentId, language: locale.value })
   const saved = report.ok ? await saveFile(`incident-${incidentId}.html`, report.value.html) : report
   isSaving.value = false
-  if (!saved.ok) toasts.fail(t('page.saveFailed'), saved.error)
-  else if (saved.value.path !== null) toasts.show(t('incidents.saved'), saved.value.path)
+  if (!saved.ok) toasts.fail(tr`Could not save the file`, saved.error)
+  else if (saved.value.path !== null) toasts.show(tr`The report was saved`, saved.value.path)
 }
 </script>
 
@@ -78,30 +75,30 @@ async function saveReport(): Promise<void> {
         incident.judgement.nextStep?.action.kind !== 'acknowledge'
       "
       @press="open('acknowledge')"
-      >{{ t('incidents.acknowledge') }}</Button
+      >{{ tr`Acknowledge` }}</Button
     >
     <Button v-if="canSilence" @press="open('silence')"
-      ><template #icon><BellOff :size="14" aria-hidden="true" /></template>{{ t('incidents.silence') }}</Button
+      ><template #icon><BellOff :size="14" aria-hidden="true" /></template>{{ tr`Silence…` }}</Button
     >
     <DropdownMenu :entries="reports" @choose="$event === 'copy' ? copyReport() : saveReport()">
       <template #trigger>
         <Button :busy="isSaving"
-          ><template #icon><FileText :size="14" aria-hidden="true" /></template>{{ t('fleet.report.open') }}</Button
+          ><template #icon><FileText :size="14" aria-hidden="true" /></template>{{ tr`Report…` }}</Button
         >
       </template>
     </DropdownMenu>
     <Button v-if="canSave" @press="dialog = 'export'"
-      ><template #icon><Film :size="14" aria-hidden="true" /></template>{{ t('recordings.export.button') }}</Button
+      ><template #icon><Film :size="14" aria-hidden="true" /></template>{{ tr`Save recording…` }}</Button
     >
     <ExportDialog v-if="dialog === 'export'" :incident="incident" @close="dialog = null" />
     <FormDialog
       v-if="dialog === 'acknowledge'"
       :title="incidentText.title(incident)"
-      :action="t('incidents.acknowledge')"
+      :action="tr`Acknowledge`"
       :send="() => acknowledgement.send(row.alerts, note.trim())"
       @close="dialog = null"
     >
-      <Field :label="t('incidents.noteHint')"><TextInput v-model="note" :maxlength="500" /></Field>
+      <Field :label="tr`A note for others (optional)`"><TextInput v-model="note" :maxlength="500" /></Field>
     </FormDialog>
     <SilenceForm v-if="dialog === 'silence'" :cluster-id="clusterId" v-bind="silenceScope" @close="dialog = null" />
   </div>

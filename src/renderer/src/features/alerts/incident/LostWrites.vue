@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The writes that an incident lost: the fork, its figures, and where they are now. `?commits` lists them. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
+import { epochLabels } from '#contract/field-labels'
 import type { Incident } from '#contract/incidents'
 import type { JudgedLoss } from '#contract/judgement'
 import { incidentFields } from '#contract/judgement-fields'
@@ -10,12 +10,13 @@ import { isUnknown } from '#core/observation'
 import { sshHostOf } from '#core/observe'
 import { useAccess, useDerivation, useFormat, useMessageFormatter } from '#renderer/composables'
 import { Panel } from '#renderer/ui'
+import { labelIn, tr } from '#renderer/ui/i18n'
 import ForkDrawing from './ForkDrawing.vue'
+import { lossStateLabels } from './labels'
 import LostCommits from './LostCommits.vue'
 import { useQueryFlag } from './useQueryFlag'
 
 const props = defineProps<{ incident: Incident; loss: JudgedLoss }>()
-const { t } = useI18n()
 const [access, format, formatMessage] = [useAccess(), useFormat(), useMessageFormatter()]
 const clusterId = computed(() => props.loss.member?.clusterId ?? props.incident.clusterId)
 const derivation = useDerivation(() => clusterId.value)
@@ -33,7 +34,7 @@ const drawing = computed(() => {
   const nameOf = (nodeId: string | null | undefined) => nodes.value.find(({ id }) => id === nodeId)?.name
   const [kind] = nodes.value.flatMap(({ fence }) => (isUnknown(fence) ? [] : fence.kind))
   const epochText = (value: string | null | undefined): string =>
-    kind && value ? t(`drawing.epochs.${kind}`, { value }) : ''
+    kind && value ? labelIn(epochLabels(value), kind) : ''
   const field = incidentFields(props.incident.judgement, 0).find(({ id }) => id === 'lost-writes')
   return {
     former: props.loss.member?.name ?? nameOf(formerPrimaryId),
@@ -43,19 +44,27 @@ const drawing = computed(() => {
     newEpoch: epochText(fork?.newEpoch),
   }
 })
-const formerName = computed(() => drawing.value.former ?? t('incidents.loss.former'))
+const formerName = computed(() => drawing.value.former ?? tr`Former primary`)
 const facts = computed(() => {
   const { onHost, fork } = failover.value ?? {}
   const { former, successor, formerEpoch, newEpoch } = drawing.value
   const [from, until] = [onHost?.fromMs, onHost?.toMs ?? onHost?.fromMs].map((atMs) => atMs && format.value.clock(atMs))
-  return Object.entries({
-    former: [former, formerEpoch].filter(Boolean).join(' · '),
-    successor: [successor, newEpoch].filter(Boolean).join(' · '),
-    position: fork?.position,
-    committed: from === until ? from : t('fleet.report.period', { from, until }),
-    source: onHost?.count ? t('incidents.loss.files', { host: sshHostOf(onHost.host) }) : t('incidents.loss.polls'),
-    path: onHost?.path,
-  }).filter(([, value]) => value)
+  return [
+    { id: 'former', label: tr`Former primary`, value: [former, formerEpoch].filter(Boolean).join(' · ') },
+    { id: 'successor', label: tr`New primary`, value: [successor, newEpoch].filter(Boolean).join(' · ') },
+    { id: 'position', label: tr`Fork position`, value: fork?.position },
+    {
+      id: 'committed',
+      label: tr.context('incidents')`Committed`,
+      value: from === until ? from : tr`${from ?? ''} to ${until ?? ''}`,
+    },
+    {
+      id: 'source',
+      label: tr`Source`,
+      value: onHost?.count ? tr`Files on ${sshHostOf(onHost.host)}` : tr`Quorate’s polls`,
+    },
+    { id: 'path', label: tr`Location`, value: onHost?.path },
+  ].filter(({ value }) => value)
 })
 /** A path wraps after a slash. */
 const pathParts = computed(() => failover.value?.onHost?.path?.split(/(?<=\/)/) ?? [])
@@ -68,24 +77,24 @@ useQueryFlag('commits', () => (isListing.value = true))
 </script>
 
 <template>
-  <Panel v-if="failover" :heading="t('incidents.loss.title')">
+  <Panel v-if="failover" :heading="tr`Lost writes`">
     <template #tools>
       <button v-if="canList && loss.count" type="button" class="q-link" @click="isListing = true">
-        {{ t('incidents.loss.list', { amount: format.number(loss.count) }, loss.count) }}
+        {{
+          loss.count === 1
+            ? tr`List ${format.number(loss.count)} commit`
+            : tr`List ${format.number(loss.count)} commits`
+        }}
       </button>
     </template>
     <div class="q-stack">
-      <ForkDrawing
-        v-bind="drawing"
-        :former="formerName"
-        :successor="drawing.successor ?? t('incidents.loss.successor')"
-      />
+      <ForkDrawing v-bind="drawing" :former="formerName" :successor="drawing.successor ?? tr`New primary`" />
       <p v-if="loss.state !== 'none'" class="state q-inset" :class="loss.state">
-        {{ t(`incidents.loss.states.${loss.state ?? 'unread'}`, { name: formerName }) }}
+        {{ labelIn(lossStateLabels(formerName), loss.state ?? 'unread') }}
       </p>
       <dl class="q-facts">
-        <template v-for="[id, value] of facts" :key="id">
-          <dt>{{ t(`incidents.loss.${id}`) }}</dt>
+        <template v-for="{ id, label, value } of facts" :key="id">
+          <dt>{{ label }}</dt>
           <dd v-if="id === 'path'" class="mono">
             <template v-for="(part, at) of pathParts" :key="at">{{ part }}<wbr /></template>
           </dd>

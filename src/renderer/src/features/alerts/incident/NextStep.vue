@@ -1,28 +1,30 @@
 <script setup lang="ts">
 /** What to do about an incident: one sentence, and the page's only filled button. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import NextStepButton from '#renderer/components/incidents/NextStepButton.vue'
 import { useAccess, useTime } from '#renderer/composables'
 import type { IncidentRow } from '#renderer/composables/incidents/rows'
 import { useOwnMessageFormatter } from '#renderer/composables/state/useTerms'
 import { Button, Panel } from '#renderer/ui'
+import { tr } from '#renderer/ui/i18n'
 
 const props = defineProps<{ row: IncidentRow }>()
-const [{ t }, access, time] = [useI18n(), useAccess(), useTime()]
+const [access, time] = [useAccess(), useTime()]
 const step = computed(() => props.row.incident.judgement.nextStep)
 const formatMessage = useOwnMessageFormatter(() => step.value?.clusterId ?? '')
 </script>
 
 <template>
-  <Panel :class="{ due: step }" :heading="t('incidents.advice')">
+  <Panel :class="{ due: step }" :heading="tr`What to do`">
     <div v-if="step" class="q-stack">
       <p>{{ formatMessage(step.sentence) }}</p>
-      <Button v-if="!time.isFleetLive" @press="time.goLive()">{{ t('incidents.goLive') }}</Button>
+      <Button v-if="!time.isFleetLive" @press="time.goLive()">{{ tr`Return to the present` }}</Button>
       <template v-else-if="time.isLive">
         <NextStepButton primary :step="step" :alerts="row.alerts" :incident-id="row.incident.id" />
         <small v-if="step.action.kind === 'operation'">{{
-          t(access.can('operate', step.clusterId) ? 'incidents.step.plansFirst' : 'incidents.step.needsOperator')
+          access.can('operate', step.clusterId)
+            ? tr`You will see the plan before anything is changed.`
+            : tr`This step needs the operator role.`
         }}</small>
         <template v-if="step.wayOut">
           <p class="faint">{{ formatMessage(step.wayOut.sentence) }}</p>
@@ -30,12 +32,12 @@ const formatMessage = useOwnMessageFormatter(() => step.value?.clusterId ?? '')
         </template>
       </template>
       <details v-if="step.detail" class="faint">
-        <summary>{{ t('incidents.step.detail') }}</summary>
+        <summary>{{ tr`How to do it` }}</summary>
         <p>{{ formatMessage(step.detail) }}</p>
       </details>
     </div>
     <p v-else class="q-muted">
-      {{ t('incidents.step.noneNow') }}
+      {{ tr`No action is recommended right now.` }}
     </p>
   </Panel>
 </template>

@@ -1,15 +1,14 @@
 <script setup lang="ts">
 /** Finds the incident that a link names. */
 import { computed, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useConsole, useFailureFormatter, useIncidents, useRequest, useTime } from '#renderer/composables'
 import { useIncidentRows } from '#renderer/composables/incidents/useIncidentRows'
 import { Button, EmptyState, FailureNotice, LoadingState } from '#renderer/ui'
+import { tr } from '#renderer/ui/i18n'
 import IncidentRecord from './IncidentRecord.vue'
 
 /** `incidentId` may also be that of one of its alerts, or of an incident that was merged into it. */
 const props = defineProps<{ clusterId: string; incidentId: string }>()
-const { t } = useI18n()
 const [client, store, time, describe] = [useConsole(), useIncidents(), useTime(), useFailureFormatter()]
 const { rows, isRead } = useIncidentRows(props.clusterId)
 const {
@@ -45,15 +44,15 @@ watch(
     <FailureNotice
       v-else-if="failure && failure.code !== 'not-found'"
       :words="describe(failure)"
-      :title="t('incidents.unavailable')"
+      :title="tr`Could not load incidents`"
     />
-    <EmptyState v-else-if="fetched && !time.isLive" :title="t('incidents.later')">
+    <EmptyState v-else-if="fetched && !time.isLive" :title="tr`This incident began after the selected time`">
       <Button variant="primary" @press="time.goLive()">{{
-        t(time.recording ? 'recordings.toEnd' : 'incidents.goLive')
+        time.recording ? tr`Skip to end` : tr`Return to the present`
       }}</Button>
     </EmptyState>
-    <EmptyState v-else :title="t('incidents.gone')">
-      <RouterLink :to="{ name: 'incidents', params: { clusterId } }">{{ t('incidents.all') }}</RouterLink>
+    <EmptyState v-else :title="tr`This incident is not in the history`">
+      <RouterLink :to="{ name: 'incidents', params: { clusterId } }">{{ tr`All incidents` }}</RouterLink>
     </EmptyState>
   </div>
 </template>

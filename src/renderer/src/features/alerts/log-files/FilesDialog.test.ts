@@ -2,13 +2,11 @@ import { DOMWrapper, flushPromises, mount } from '@vue/test-utils'
 import { createPinia } from 'pinia'
 import { expect, it, onTestFinished } from 'vitest'
 import { h, shallowRef, type App } from 'vue'
-import { createI18n } from 'vue-i18n'
 import type { LogFilesReport, ReadFile } from '#contract/log-files'
 import { ok } from '#core/base'
-import messages from '#renderer/components/incidents/messages.en'
 import { provideConsole } from '#renderer/composables'
 import { useLogFiles } from '#renderer/composables/incidents/log-files'
-import { ENGLISH_UI_MESSAGES, UiRoot } from '#renderer/ui'
+import { UiRoot } from '#renderer/ui'
 import FilesDialog from './FilesDialog.vue'
 
 const FILE: ReadFile = {
@@ -23,11 +21,10 @@ const FILE: ReadFile = {
 it('lists and corrects the files of a report that arrives while it is open', async () => {
   const report = shallowRef<LogFilesReport | null>(null)
   const client = { call: async () => ok([]) } as unknown as Parameters<typeof provideConsole>[1]
-  const i18n = createI18n({ legacy: false, messages: { 'en-US': { ...messages, ui: ENGLISH_UI_MESSAGES } } })
   const wrapper = mount(UiRoot, {
     slots: { default: () => h(FilesDialog, { report: report.value }) },
     attachTo: document.body,
-    global: { plugins: [i18n, createPinia(), (app: App) => provideConsole(app, client)] },
+    global: { plugins: [createPinia(), (app: App) => provideConsole(app, client)] },
   })
   onTestFinished(() => wrapper.unmount())
   await flushPromises()

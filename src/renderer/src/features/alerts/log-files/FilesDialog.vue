@@ -1,15 +1,15 @@
 <script setup lang="ts">
 /** Lists each log with its member, program and zone, which the user can correct, and the files that were skipped. */
 import { computed, reactive, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { skipTextOf, type LogFilesReport, type ReadFile, type SkippedFile } from '#contract/log-files'
 import { ok } from '#core/base'
 import { seriesOf } from '#core/log-files'
 import FormDialog from '#renderer/components/editing/FormDialog.vue'
 import { useEngines } from '#renderer/composables'
 import { useLogFiles } from '#renderer/composables/incidents/log-files'
-import { useTranslation } from '#renderer/composables/message/useTranslation'
 import { DataTable, Field, Select, TextInput, type Column } from '#renderer/ui'
+import { labelIn, tr, translate } from '#renderer/ui/i18n'
+import { logInputZoneLabels } from './labels'
 
 /** The rotations of a log share a row. An empty `timeZone` leaves the zone to the logs. */
 interface Row {
@@ -25,15 +25,13 @@ const SKIPPED_SHOWN_MAX = 200
 const props = defineProps<{ report: LogFilesReport | null | undefined }>()
 defineEmits<{ close: [] }>()
 
-const { t } = useI18n()
 const engines = useEngines()
-const translate = useTranslation()
 const chosen = useLogFiles()
 
 const engine = ref(chosen.engine)
 const timeZone = ref(chosen.timeZone)
 const engineOptions = computed(() => [
-  { value: '', text: t('logFiles.detect') },
+  { value: '', text: tr`Detect the engine` },
   ...engines.value.map(({ id, name }) => ({ value: id, text: name })),
 ])
 const zones = [...new Set([chosen.timeZone, 'UTC', ...Intl.supportedValuesOf('timeZone')])].map((value) => ({
@@ -53,23 +51,22 @@ const rows = computed(() => reactive(rowsOf(props.report?.files ?? [])))
 const skipped = computed(() => props.report?.skipped ?? [])
 
 const zoneText = ({ zone, zoneSource }: ReadFile): string =>
-  zoneSource ? t(`logInputs.zones.${zoneSource}`, { zone }) : t('logInputs.zones.none')
+  zoneSource ? labelIn(logInputZoneLabels(zone ?? ''), zoneSource) : tr`No timestamps`
 const zoneOptions = ({ first }: Row) => [
-  { value: '', text: first.zoneSource === 'given' ? t('logInputs.zones.detect') : zoneText(first) },
+  { value: '', text: first.zoneSource === 'given' ? tr`Detect the zone` : zoneText(first) },
   ...zones,
 ]
-const fileText = ({ first: { file }, count }: Row): string =>
-  count > 1 ? t('logInputs.rotations', { file, count: count - 1 }) : file
+const fileText = ({ first: { file }, count }: Row): string => (count > 1 ? tr`${file} and ${count - 1} more` : file)
 
 const columns = computed((): Column<Row>[] => [
-  { id: 'file', text: t('logInputs.file'), value: fileText, isHeader: true },
-  { id: 'member', text: t('logInputs.member'), width: '160px' },
-  { id: 'program', text: t('logInputs.program'), value: ({ first }) => first.program, width: '100px' },
-  { id: 'zone', text: t('logInputs.zone'), width: '270px' },
+  { id: 'file', text: tr`File`, value: fileText, isHeader: true },
+  { id: 'member', text: tr.context('log-inputs')`Member`, width: '160px' },
+  { id: 'program', text: tr`Program`, value: ({ first }) => first.program, width: '100px' },
+  { id: 'zone', text: tr`Time zone`, width: '270px' },
 ])
 const skippedColumns = computed((): Column<SkippedFile>[] => [
-  { id: 'file', text: t('logInputs.skipped'), value: ({ file }) => file, isHeader: true },
-  { id: 'reason', text: t('logInputs.reason'), value: ({ reason }) => translate(skipTextOf(reason)), width: '370px' },
+  { id: 'file', text: tr`Skipped`, value: ({ file }) => file, isHeader: true },
+  { id: 'reason', text: tr`Reason`, value: ({ reason }) => translate(skipTextOf(reason)), width: '370px' },
 ])
 
 /** A correction that the user has not touched stays. An emptied member is detected again. */
@@ -91,15 +88,15 @@ function apply() {
 
 <template>
   <FormDialog
-    :title="t('logInputs.title')"
-    :action="t('logInputs.apply')"
+    :title="tr`Files and time zones`"
+    :action="tr`Apply`"
     :width-px="920"
     :send="apply"
     @close="$emit('close')"
   >
     <div class="q-columns">
-      <Field :label="t('logFiles.engine')"><Select v-model="engine" :options="engineOptions" /></Field>
-      <Field :label="t('logFiles.zone')"><Select v-model="timeZone" :options="zones" /></Field>
+      <Field :label="tr`Engine`"><Select v-model="engine" :options="engineOptions" /></Field>
+      <Field :label="tr`Time zone to assume if the logs omit it`"><Select v-model="timeZone" :options="zones" /></Field>
     </div>
     <DataTable
       v-if="rows.length > 0"
@@ -107,24 +104,19 @@ function apply() {
       :rows="rows"
       :columns="columns"
       :row-key="({ key }) => key"
-      :label="t('logInputs.read')"
+      :label="tr`Files that were read`"
     >
       <template #cell-member="{ row }">
         <TextInput
           v-model="row.member"
           :maxlength="64"
           :placeholder="row.first.detectedMember"
-          :label="t('logInputs.memberOf', { file: row.first.file })"
+          :label="tr`Member of ${row.first.file}`"
         />
       </template>
       <template #cell-zone="{ row }">
         <template v-if="[null, 'stated'].includes(row.first.zoneSource)">{{ zoneText(row.first) }}</template>
-        <Select
-          v-else
-          v-model="row.timeZone"
-          :options="zoneOptions(row)"
-          :label="t('logInputs.zoneOf', { file: row.first.file })"
-        />
+        <Select v-else v-model="row.timeZone" :options="zoneOptions(row)" :label="tr`Time zone of ${row.first.file}`" />
       </template>
     </DataTable>
     <DataTable
@@ -133,10 +125,10 @@ function apply() {
       :rows="skipped.slice(0, SKIPPED_SHOWN_MAX)"
       :columns="skippedColumns"
       :row-key="({ file }) => file"
-      :label="t('logInputs.skipped')"
+      :label="tr`Skipped`"
     />
     <p v-if="skipped.length > SKIPPED_SHOWN_MAX" class="q-muted">
-      {{ t('logInputs.more', { count: skipped.length - SKIPPED_SHOWN_MAX }) }}
+      {{ tr`Further skipped files: ${skipped.length - SKIPPED_SHOWN_MAX}` }}
     </p>
   </FormDialog>
 </template>

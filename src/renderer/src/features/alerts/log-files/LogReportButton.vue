@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Copies or saves what the page shows, as Markdown. */
 import { computed, toRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { FileText } from 'lucide-vue-next'
 import { newMessages, quotedLines, type CountedLine } from '#contract/diagnosis'
 import { caveatsOf, type ExplainedIncident, type LogFilesReport } from '#contract/log-files'
@@ -11,15 +10,14 @@ import { saveFile } from '#renderer/bridge/desktop'
 import { useFormat, useMessageFormatter, useToasts } from '#renderer/composables'
 import { escapeMarkdown, incidentReportOf } from '#renderer/composables/incidents/report'
 import { useIncidentText } from '#renderer/composables/incidents/useIncidentText'
-import { useTranslation } from '#renderer/composables/message/useTranslation'
 import { Button, DropdownMenu } from '#renderer/ui'
+import { labelIn, tr, translate } from '#renderer/ui/i18n'
+import { LOG_TIMELINE_LABELS } from './labels'
 import { useTimelineText } from './useTimelineText'
 
 const props = defineProps<{ report: LogFilesReport }>()
-const { t } = useI18n()
 const format = useFormat()
 const formatMessage = useMessageFormatter()
-const translate = useTranslation()
 const toasts = useToasts()
 const incidentText = useIncidentText()
 const text = useTimelineText(toRef(props, 'report'))
@@ -27,9 +25,14 @@ const text = useTimelineText(toRef(props, 'report'))
 const dated = (atMs: number): string => (isUndated(atMs) ? '–' : incidentText.dated(atMs))
 const rowOf = (cells: readonly string[]): string => `| ${cells.map(escapeMarkdown).join(' | ')} |`
 
-function table(title: string, keys: readonly string[], rows: readonly string[][], omitted: number): string[] {
-  const head = [rowOf(keys.map((key) => t(`logTimeline.${key}`))), `|${' --- |'.repeat(keys.length)}`]
-  const note = omitted > 0 ? [t('logTimeline.omitted', { count: omitted })] : []
+function table(
+  title: string,
+  keys: readonly ('time' | 'member' | 'event' | 'line' | 'first' | 'count' | 'meaning')[],
+  rows: readonly string[][],
+  omitted: number,
+): string[] {
+  const head = [rowOf(keys.map((key) => labelIn(LOG_TIMELINE_LABELS, key))), `|${' --- |'.repeat(keys.length)}`]
+  const note = omitted > 0 ? [tr`Left out: ${omitted}`] : []
   return rows.length === 0 ? [] : [`## ${title}`, [...head, ...rows.map(rowOf)].join('\n'), ...note]
 }
 
@@ -39,7 +42,7 @@ const list = (title: string, items: readonly string[]): string[] =>
 function sectionOf({ incident, evidence }: ExplainedIncident): string {
   const { engine, members } = props.report
   const cluster = { name: members.map(({ name }) => name).join(', '), engine: engine.name }
-  const formatters = { ...format.value, t, formatMessage, dated, clock: text.time }
+  const formatters = { ...format.value, formatMessage, dated, clock: text.time }
   const quote = (line: CountedLine): string =>
     `- ${escapeMarkdown(`${text.time(line.atMs)} ${line.member}: ${entryText(line)}`)}`
   const chain = (incident.diagnosis?.chain ?? []).flatMap(({ sentence, lineIds }) => [
@@ -51,8 +54,8 @@ function sectionOf({ incident, evidence }: ExplainedIncident): string {
     incidentReportOf(incident, cluster, formatters, incident.untilMs ?? 0)
       .replace(/^#/gm, '##')
       .trimEnd(),
-    ...list(t('incidents.why.title'), chain),
-    ...list(t('incidents.why.quotations', { count: news.length }), news),
+    ...list(tr`Why it happened`, chain),
+    ...list(tr`New in the logs (${news.length})`, news),
   ].join('\n\n')
 }
 
@@ -74,11 +77,16 @@ function markdown(): string {
   ])
   const period = text.period.value
   const blocks = [
-    `# ${t('logFiles.reportTitle', { engine: report.engine.name })}`,
+    `# ${tr`Diagnosis of ${report.engine.name} logs`}`,
     ...(period ? [`${dated(period.fromMs)} – ${dated(period.toMs)}`] : []),
     ...(incidents.length > 0 ? incidents.map(sectionOf) : [translate(calmText(report))]),
-    ...table(t('incidents.course'), ['time', 'member', 'event', 'line'], events, timeline.omittedEvents),
-    ...table(t('logTimeline.others'), ['first', 'member', 'count', 'line', 'meaning'], errors, report.omittedErrors),
+    ...table(tr`Timeline`, ['time', 'member', 'event', 'line'], events, timeline.omittedEvents),
+    ...table(
+      tr`Other errors and warnings`,
+      ['first', 'member', 'count', 'line', 'meaning'],
+      errors,
+      report.omittedErrors,
+    ),
     caveatsOf(report)
       .map((each) => `- ${escapeMarkdown(translate(each))}`)
       .join('\n'),
@@ -88,21 +96,21 @@ function markdown(): string {
 
 async function copy(): Promise<void> {
   const outcome = await navigator.clipboard.writeText(markdown()).then(
-    () => 'copied',
-    () => 'notCopied',
+    () => tr`Copied`,
+    () => tr`Not copied`,
   )
-  toasts.show(t(`ui.${outcome}`))
+  toasts.show(outcome)
 }
 
 async function save(): Promise<void> {
   const saved = await saveFile('log-diagnosis.md', markdown())
-  if (!saved.ok) toasts.fail(t('page.saveFailed'), saved.error)
-  else if (saved.value.path !== null) toasts.show(t('incidents.saved'), saved.value.path)
+  if (!saved.ok) toasts.fail(tr`Could not save the file`, saved.error)
+  else if (saved.value.path !== null) toasts.show(tr`The report was saved`, saved.value.path)
 }
 
 const entries = computed(() => [
-  { id: 'copy', text: t('incidents.copy') },
-  { id: 'save', text: t('logTimeline.save') },
+  { id: 'copy', text: tr`Copy the report` },
+  { id: 'save', text: tr`Save as Markdown…` },
 ])
 </script>
 
@@ -110,7 +118,7 @@ const entries = computed(() => [
   <DropdownMenu :entries="entries" @choose="$event === 'copy' ? copy() : save()">
     <template #trigger>
       <Button
-        ><template #icon><FileText :size="14" aria-hidden="true" /></template>{{ t('fleet.report.open') }}</Button
+        ><template #icon><FileText :size="14" aria-hidden="true" /></template>{{ tr`Report…` }}</Button
       >
     </template>
   </DropdownMenu>

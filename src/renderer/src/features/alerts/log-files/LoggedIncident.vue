@@ -1,17 +1,16 @@
 <script setup lang="ts">
 /** An incident from log files. No cluster stands behind it, so it has no actions, and says nothing of the present. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { incidentFields } from '#contract/judgement-fields'
 import type { ExplainedIncident } from '#contract/log-files'
 import { isUndated } from '#contract/logs'
 import { useMessageFormatter } from '#renderer/composables'
 import { useIncidentText } from '#renderer/composables/incidents/useIncidentText'
 import { Panel } from '#renderer/ui'
+import { tr } from '#renderer/ui/i18n'
 import IncidentCause from '../incident/IncidentCause.vue'
 
 const props = defineProps<{ found: ExplainedIncident }>()
-const { t } = useI18n()
 const formatMessage = useMessageFormatter()
 const { title, phrase, dated } = useIncidentText()
 const incident = computed(() => props.found.incident)
@@ -41,7 +40,7 @@ const saved = computed(() => ({
         </dd>
       </div>
       <div v-if="step" class="step">
-        <dt class="faint">{{ t('incidents.advice') }}</dt>
+        <dt class="faint">{{ tr`What to do` }}</dt>
         <dd>
           {{ formatMessage(step.sentence) }}
           <small v-if="step.detail" class="q-muted">{{ formatMessage(step.detail) }}</small>
@@ -49,7 +48,7 @@ const saved = computed(() => ({
       </div>
     </dl>
     <details class="q-fold" :open="incident.judgement.cause === null">
-      <summary>{{ t('logTimeline.evidence') }}</summary>
+      <summary>{{ tr`Evidence` }}</summary>
       <IncidentCause :incident="{ ...incident, what: [] }" :saved="saved" />
     </details>
   </Panel>

@@ -1,18 +1,17 @@
 <script setup lang="ts">
 /** What happened to each member, with the line that proves it, and the errors that belong to no incident. */
 import { computed, ref, toRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { LogFilesReport } from '#contract/log-files'
 import { EVENT_WEIGHTS, weightiestErrors, weightiestEvents, type Repeated } from '#contract/log-timeline'
 import { useFormat } from '#renderer/composables'
 import { DataTable, Panel, type Column } from '#renderer/ui'
+import { tr } from '#renderer/ui/i18n'
 import TimelineLanes from './TimelineLanes.vue'
 import { useTimelineText } from './useTimelineText'
 
 const props = defineProps<{ report: LogFilesReport }>()
 const FIRST_SHOWN = { eventsMax: 50, errorsMax: 20 }
 const WEIGHT_CLASSES = { grave: 'strong q-lost', major: 'strong', plain: '', minor: '' }
-const { t } = useI18n()
 const format = useFormat()
 const text = useTimelineText(toRef(props, 'report'))
 
@@ -29,27 +28,18 @@ const errors = computed(() =>
 
 const leading = (time: string): Column<Repeated>[] => [
   { id: 'time', text: time, value: ({ atMs }) => text.time(atMs), mono: true, width: '1%' },
-  { id: 'member', text: t('logTimeline.member'), value: ({ member }) => member, width: '1%' },
+  { id: 'member', text: tr.context('log-timeline')`Member`, value: ({ member }) => member, width: '1%' },
 ]
-const eventColumns = computed(() => [
-  ...leading(t('logTimeline.time')),
-  { id: 'event', text: t('logTimeline.eventAndLine') },
-])
+const eventColumns = computed(() => [...leading(tr`Time`), { id: 'event', text: tr`Event and its log line` }])
 const errorColumns = computed((): Column<Repeated>[] => [
-  ...leading(t('logTimeline.first')),
-  {
-    id: 'count',
-    text: t('logTimeline.count'),
-    value: ({ count }) => format.value.number(count),
-    align: 'end',
-    width: '1%',
-  },
-  { id: 'line', text: t('logTimeline.line') },
+  ...leading(tr.context('log-timeline')`First`),
+  { id: 'count', text: tr`Count`, value: ({ count }) => format.value.number(count), align: 'end', width: '1%' },
+  { id: 'line', text: tr`Line` },
 ])
 </script>
 
 <template>
-  <Panel v-if="timeline.events.length + timeline.lanes.length > 0" :heading="t('incidents.course')" flush>
+  <Panel v-if="timeline.events.length + timeline.lanes.length > 0" :heading="tr`Timeline`" flush>
     <TimelineLanes v-if="timeline.lanes.length > 0" :report="report" />
     <DataTable
       v-if="events.length > 0"
@@ -57,7 +47,7 @@ const errorColumns = computed((): Column<Repeated>[] => [
       :rows="events"
       :columns="eventColumns"
       :row-key="({ key }) => key"
-      :label="t('logTimeline.events')"
+      :label="tr`Events, each with its log line`"
     >
       <template #cell-event="{ row }">
         <div class="event" :data-event="row.kind">
@@ -71,20 +61,18 @@ const errorColumns = computed((): Column<Repeated>[] => [
     </DataTable>
     <p v-if="timeline.events.length > FIRST_SHOWN.eventsMax" class="q-row q-inset">
       <button type="button" class="q-link" :aria-expanded="showsAllEvents" @click="showsAllEvents = !showsAllEvents">
-        {{ showsAllEvents ? t('logTimeline.fewer') : t('logTimeline.all', { count: timeline.events.length }) }}
+        {{ showsAllEvents ? tr`Show only the most important` : tr`Show all ${timeline.events.length}` }}
       </button>
-      <span v-if="timeline.omittedEvents > 0" class="q-muted">{{
-        t('logTimeline.omitted', { count: timeline.omittedEvents })
-      }}</span>
+      <span v-if="timeline.omittedEvents > 0" class="q-muted">{{ tr`Left out: ${timeline.omittedEvents}` }}</span>
     </p>
   </Panel>
-  <Panel v-if="errors.length > 0" :heading="t('logTimeline.others')" :note="t('logTimeline.unlinked')" flush>
+  <Panel v-if="errors.length > 0" :heading="tr`Other errors and warnings`" :note="tr`not linked to an incident`" flush>
     <DataTable
       class="rows"
       :rows="errors"
       :columns="errorColumns"
       :row-key="({ key }) => key"
-      :label="t('logTimeline.others')"
+      :label="tr`Other errors and warnings`"
     >
       <template #cell-line="{ row }">
         <code class="q-muted">{{ row.severity && `${row.severity.toUpperCase()}: ` }}{{ row.line }}</code>
@@ -93,11 +81,9 @@ const errorColumns = computed((): Column<Repeated>[] => [
     </DataTable>
     <p v-if="report.otherErrors.length > FIRST_SHOWN.errorsMax" class="q-row q-inset">
       <button type="button" class="q-link" :aria-expanded="showsAllErrors" @click="showsAllErrors = !showsAllErrors">
-        {{ showsAllErrors ? t('logTimeline.fewer') : t('logTimeline.all', { count: report.otherErrors.length }) }}
+        {{ showsAllErrors ? tr`Show only the most important` : tr`Show all ${report.otherErrors.length}` }}
       </button>
-      <span v-if="report.omittedErrors > 0" class="q-muted">{{
-        t('logTimeline.omitted', { count: report.omittedErrors })
-      }}</span>
+      <span v-if="report.omittedErrors > 0" class="q-muted">{{ tr`Left out: ${report.omittedErrors}` }}</span>
     </p>
   </Panel>
 </template>

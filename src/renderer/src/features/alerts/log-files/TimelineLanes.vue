@@ -1,13 +1,12 @@
 <script setup lang="ts">
 /** Each member's states over the period of the logs, as a drawing and as a table. */
 import { computed, ref, toRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { LogFilesReport } from '#contract/log-files'
 import type { Stay } from '#contract/log-timeline'
 import { stateText } from '#contract/log-timeline-texts'
 import { useFormat } from '#renderer/composables'
-import { useTranslation } from '#renderer/composables/message/useTranslation'
 import { DataTable, type Column } from '#renderer/ui'
+import { tr, translate } from '#renderer/ui/i18n'
 import { useTimelineText } from './useTimelineText'
 
 type Row = Stay & { readonly member: string; readonly key: string }
@@ -16,9 +15,7 @@ const props = defineProps<{ report: LogFilesReport }>()
 const TICKS = [0, 0.25, 0.5, 0.75, 1]
 /** A narrower bar has no room for its label. */
 const LABELLED_SHARE_MIN = 0.1
-const { t } = useI18n()
 const format = useFormat()
-const translate = useTranslation()
 const { period, time } = useTimelineText(toRef(props, 'report'))
 
 const lanes = computed(() => props.report.timeline.lanes)
@@ -38,12 +35,12 @@ const isLeading = ({ state }: Stay): boolean => state === 'primary' || state ===
 
 const showsTable = ref(false)
 const columns = computed((): Column<Row>[] => [
-  { id: 'member', text: t('logTimeline.member'), value: ({ member }) => member, isHeader: true },
-  { id: 'state', text: t('logTimeline.state'), value: nameOf },
-  { id: 'from', text: t('logTimeline.from'), value: ({ fromMs }) => time(fromMs), mono: true },
+  { id: 'member', text: tr.context('log-timeline')`Member`, value: ({ member }) => member, isHeader: true },
+  { id: 'state', text: tr`State`, value: nameOf },
+  { id: 'from', text: tr.context('log-timeline')`From`, value: ({ fromMs }) => time(fromMs), mono: true },
   {
     id: 'for',
-    text: t('logTimeline.duration'),
+    text: tr.context('log-timeline')`Duration`,
     value: (row) => format.value.span(row.toMs - row.fromMs),
     align: 'end',
   },
@@ -52,7 +49,7 @@ const columns = computed((): Column<Row>[] => [
 
 <template>
   <div class="q-stack tight q-inset">
-    <div class="lanes" role="img" :aria-label="t('logTimeline.lanes')">
+    <div class="lanes" role="img" :aria-label="tr`The state of each member over time`">
       <template v-for="{ member, stays } of lanes" :key="member">
         <b class="name" :title="member">{{ member }}</b>
         <div class="lane">
@@ -75,7 +72,7 @@ const columns = computed((): Column<Row>[] => [
       <span v-for="state of states" :key="state"><i class="stay" :class="state" />{{ nameOf({ state }) }}</span>
       <span class="q-grow" />
       <button type="button" class="q-link" :aria-expanded="showsTable" @click="showsTable = !showsTable">
-        {{ t('logTimeline.asTable') }}
+        {{ tr`States as a table` }}
       </button>
     </div>
     <DataTable
@@ -83,7 +80,7 @@ const columns = computed((): Column<Row>[] => [
       :rows="rows"
       :columns="columns"
       :row-key="({ key }) => key"
-      :label="t('logTimeline.lanes')"
+      :label="tr`The state of each member over time`"
     />
   </div>
 </template>

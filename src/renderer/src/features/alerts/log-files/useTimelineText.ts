@@ -1,19 +1,16 @@
 /** Words the rows of a timeline, for the page and for its report. */
 import { computed, type Ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { LogFilesReport } from '#contract/log-files'
 import type { LoggedEvent, OtherError } from '#contract/log-timeline'
 import { eventText } from '#contract/log-timeline-texts'
 import { isUndated } from '#contract/logs'
 import { useFormat, useMessageFormatter } from '#renderer/composables'
-import { useTranslation } from '#renderer/composables/message/useTranslation'
+import { locale, translate } from '#renderer/ui/i18n'
 import { dateFormat } from '#renderer/ui/intl'
 
 export function useTimelineText(report: Readonly<Ref<LogFilesReport>>) {
-  const { locale } = useI18n({ useScope: 'global' })
   const format = useFormat()
   const formatMessage = useMessageFormatter()
-  const translate = useTranslation()
   /** Null if no line has a time. */
   const period = computed(() => {
     const stays = report.value.timeline.lanes[0]?.stays ?? []

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Writes, latency and lag with their figures, then the sessions. The slot holds the card that stands beside those. */
 import { computed, defineAsyncComponent } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Info } from 'lucide-vue-next'
 import type { ActivityReport, ActivitySeries } from '#contract/activity'
 import type { Wait } from '#core/observation'
@@ -10,6 +9,7 @@ import type { TimeRange } from '#renderer/composables/charts/range'
 import { provideCrosshair } from '#renderer/composables/charts/useCrosshair'
 import { useMarks } from '#renderer/composables/charts/useMarks'
 import { Panel, Tooltip } from '#renderer/ui'
+import { locale, tr } from '#renderer/ui/i18n'
 import { waitColour } from './model'
 import StepTable from './StepTable.vue'
 import { useCharts } from './useCharts'
@@ -25,7 +25,6 @@ const props = defineProps<{
   asTable: boolean
 }>()
 const TimeChart = defineAsyncComponent(() => import('#renderer/components/charts/TimeChart.vue'))
-const { t, locale } = useI18n()
 const time = useTime()
 provideCrosshair()
 const charts = useCharts(
@@ -44,7 +43,7 @@ const shared = computed(() => ({
   locale: locale.value,
   momentMs: time.viewMs,
   marks: marks.value,
-  noValueText: t('page.noValue'),
+  noValueText: tr`not measured`,
   noLegend: true,
   onSeek: time.goTo,
 }))
@@ -66,14 +65,14 @@ const shared = computed(() => ({
       <p class="figure"><b class="tabular">{{ value ?? '–' }}</b> <small>{{ note }}</small></p>
       <div v-if="!asTable" class="plot">
         <TimeChart v-if="charts[id].series.length > 0" v-bind="{ ...shared, ...charts[id] }" />
-        <p v-else class="faint">{{ t('health.noPoints') }}</p>
+        <p v-else class="faint">{{ tr`No data in this time range.` }}</p>
       </div>
     </section>
   </div>
   <div class="main">
     <div class="card"><slot /></div>
     <StepTable v-if="asTable" v-model:period="period" class="wide" :charts="charts" :series="series" />
-    <Panel v-else-if="series.active" class="wide" :heading="charts.sessions.label" :note="t('activity.byWait')">
+    <Panel v-else-if="series.active" class="wide" :heading="charts.sessions.label" :note="tr`by what they wait for`">
       <template #tools>
         <ul class="legend" aria-hidden="true">
           <li v-for="{ id, label } of charts.sessions.series" :key="id">

@@ -1,19 +1,18 @@
 <script setup lang="ts">
 /** The clients of a period, with their active sessions by wait. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ClientRow } from '#contract/activity'
 import { WAIT_LABELS, writingText } from '#contract/activity-fields'
 import { WAITS } from '#core/observation'
-import { useFormat, useTranslation } from '#renderer/composables'
+import { useFormat } from '#renderer/composables'
 import type { TimeRange } from '#renderer/composables/charts/range'
 import { DataTable, Panel, Tooltip, type Column } from '#renderer/ui'
+import { tr, translate } from '#renderer/ui/i18n'
 import { waitColour } from './model'
 
 const props = defineProps<{ rows: readonly ClientRow[]; period: TimeRange; nameOf: (nodeId: string) => string }>()
 const WRITING_TONES = { yes: '', slowly: 'q-risk', rejected: 'q-lost', unseen: 'q-muted' } as const
-const { t } = useI18n()
-const [format, translate] = [useFormat(), useTranslation()]
+const format = useFormat()
 const waitsOf = ({ active }: ClientRow) => WAITS.flatMap((wait) => (active[wait] ? { wait, mean: active[wait] } : []))
 const activeOf = (row: ClientRow): number => waitsOf(row).reduce((sum, { mean }) => sum + mean, 0)
 /** A full bar is at least one session, so that a client that is hardly ever active has a short one. */
@@ -25,31 +24,30 @@ const waitsText = (row: ClientRow): string =>
     .join(' · ')
 const plain = (id: string, text: string, value: (row: ClientRow) => string | number | null): Column<ClientRow> => ({
   id,
-  text: t(`activity.${text}`),
+  text,
   value,
   sortBy: value,
 })
-const applicationOf = ({ application, user }: ClientRow): string | null =>
-  application || (user ? null : t('activity.clients.others'))
+const applicationOf = ({ application, user }: ClientRow): string | null => application || (user ? null : tr`Others`)
 const columns = computed((): Column<ClientRow>[] => [
-  { ...plain('application', 'clients.application', applicationOf), isHeader: true },
-  plain('user', 'clients.user', ({ user }) => user || null),
-  { ...plain('from', 'clients.from', ({ addresses }) => addresses.join(', ') || null), minor: true },
-  plain('member', 'member', ({ nodeId }) => props.nameOf(nodeId)),
-  { ...plain('active', 'sessions', activeOf), width: '26%' },
-  { ...plain('blocks', 'clients.blocks', ({ blocks }) => blocks || null), align: 'end' },
-  plain('writing', 'clients.writing', ({ writing }) => writing),
+  { ...plain('application', tr`Application`, applicationOf), isHeader: true },
+  plain('user', tr`User`, ({ user }) => user || null),
+  { ...plain('from', tr.context('activity')`From`, ({ addresses }) => addresses.join(', ') || null), minor: true },
+  plain('member', tr.context('activity')`Member`, ({ nodeId }) => props.nameOf(nodeId)),
+  { ...plain('active', tr`Active sessions`, activeOf), width: '26%' },
+  { ...plain('blocks', tr.context('activity')`Writes blocked`, ({ blocks }) => blocks || null), align: 'end' },
+  plain('writing', tr`Writing`, ({ writing }) => writing),
 ])
 </script>
 
 <template>
   <Panel
     flush
-    :heading="t('activity.clients.title')"
-    :note="t('activity.span', { from: format.when(period.fromMs), to: format.when(period.toMs, period.fromMs) })"
+    :heading="tr`Clients`"
+    :note="tr`${format.when(period.fromMs)} to ${format.when(period.toMs, period.fromMs)}`"
   >
     <DataTable
-      :label="t('activity.clients.title')"
+      :label="tr`Clients`"
       :rows="rows"
       :columns="columns"
       :row-key="({ application, user, nodeId }) => JSON.stringify([application, user, nodeId])"
@@ -71,7 +69,9 @@ const columns = computed((): Column<ClientRow>[] => [
       <template #cell-writing="{ row }">
         <span :class="WRITING_TONES[row.writing]">{{ translate(writingText(row, format.clock)) }}</span>
       </template>
-      <template #empty><p class="q-inset faint">{{ t('activity.none.clients') }}</p></template>
+      <template #empty
+        ><p class="q-inset faint">{{ tr`No client was seen. Polls miss brief connections.` }}</p></template
+      >
     </DataTable>
   </Panel>
 </template>

@@ -1,21 +1,21 @@
 <script setup lang="ts">
 /** Activity: whether the database is why an application is slow. Reads the reports, and holds what the user chose. */
 import { computed, ref, toRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { BUCKET_MS } from '#core/activity'
 import SetupButton from '#renderer/components/setup/SetupButton.vue'
 import { useAccess, useFailureFormatter, useKeys, useQueryValue, useTime } from '#renderer/composables'
 import { useActivityReport } from '#renderer/composables/activity/useActivityReport'
 import { Button, FailureNotice, LoadingState, Segmented } from '#renderer/ui'
+import { labelIn, locale, tr } from '#renderer/ui/i18n'
 import ActivityCharts from './ActivityCharts.vue'
 import ClientTable from './ClientTable.vue'
+import { ACTIVITY_VIEW_LABELS } from './labels'
 import PeriodCard from './PeriodCard.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const PRESENT_MS = 60_000
 /** The series are read again when the range has moved by this share, so a long one is read seldom. */
 const REREAD_SHARE = 1 / 200
-const { t, locale } = useI18n()
 const [access, describe, time] = [useAccess(), useFailureFormatter(), useTime()]
 const floorTo = (stepMs: number, atMs: number): number => stepMs * Math.floor(atMs / stepMs)
 const ceilTo = (stepMs: number, atMs: number): number => stepMs * Math.ceil(atMs / stepMs)
@@ -50,11 +50,11 @@ const nameOf = (id: string): string => nameIn(ofRange, id) ?? nameIn(report, id)
 const lacks = computed(() => new Intl.ListFormat(locale.value).format(report.value?.lacks ?? []))
 
 useKeys(
-  () => t('activity.title'),
+  () => tr`Activity`,
   () => [
     {
       keys: 'V',
-      text: t('activity.keys.table'),
+      text: tr`Switch between charts and table`,
       run: () => (view.value = view.value === 'table' ? 'charts' : 'table'),
     },
   ],
@@ -63,16 +63,20 @@ useKeys(
 
 <template>
   <div class="q-page">
-    <div class="q-row" role="toolbar" :aria-label="t('activity.toolbar')">
+    <div class="q-row" role="toolbar" :aria-label="tr`Activity options`">
       <Segmented
         v-model="view"
-        :label="t('activity.view')"
-        :options="(['charts', 'table'] as const).map((value) => ({ value, text: t(`activity.views.${value}`) }))"
+        :label="tr`View`"
+        :options="
+          (['charts', 'table'] as const).map((value) => ({ value, text: labelIn(ACTIVITY_VIEW_LABELS, value) }))
+        "
       />
-      <small v-if="view === 'charts'">{{ t('activity.howToSelect') }}</small>
+      <small v-if="view === 'charts'">{{
+        tr`To select a period, drag on a chart, or hold Shift and press the arrow keys there.`
+      }}</small>
     </div>
-    <FailureNotice v-if="problem" :words="describe(problem)" :title="t('activity.unavailable')" />
-    <p v-if="failure && period"><Button size="s" @press="period = null">{{ t('activity.keys.clear') }}</Button></p>
+    <FailureNotice v-if="problem" :words="describe(problem)" :title="tr`Could not load the activity`" />
+    <p v-if="failure && period"><Button size="s" @press="period = null">{{ tr`Clear the selected period` }}</Button></p>
     <template v-if="report && series">
       <ActivityCharts
         v-model:period="period"
@@ -93,12 +97,18 @@ useKeys(
       </ActivityCharts>
       <ClientTable v-if="report.clients" :rows="report.clients" :period="report.period" :name-of="nameOf" />
       <p v-else-if="series.active === null" class="q-row faint" data-testid="no-sessions">
-        {{ lacks ? t('activity.none.grant', { names: lacks }) : t('activity.none.sessions') }}
+        {{
+          lacks
+            ? tr`With ${lacks}, Quorate would show which clients write, and what they wait for.`
+            : tr`No sessions were recorded in this time range. Not every engine lists them.`
+        }}
         <SetupButton v-if="lacks && access.can('admin', clusterId)" :cluster-id="clusterId">{{
-          t('activity.setUp')
+          tr`Open the setup`
         }}</SetupButton>
       </p>
-      <p v-else-if="!access.canQuote(clusterId)" class="faint" data-testid="no-names">{{ t('activity.none.role') }}</p>
+      <p v-else-if="!access.canQuote(clusterId)" class="faint" data-testid="no-names">
+        {{ tr`Only operators see the names and statements of clients.` }}
+      </p>
     </template>
     <LoadingState v-else-if="!problem" />
   </div>

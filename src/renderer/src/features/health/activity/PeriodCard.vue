@@ -1,14 +1,14 @@
 <script setup lang="ts">
 /** What differed from the time before, in the selected period or else at present. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { ActivityReport } from '#contract/activity'
 import { activityFields, ALSO_IN_PERIOD, type WordedFinding } from '#contract/activity-fields'
 import ActivityFindings from '#renderer/components/activity/ActivityFindings.vue'
-import { useAccess, useClusters, useFormat, useTime, useTranslation } from '#renderer/composables'
+import { useAccess, useClusters, useFormat, useTime } from '#renderer/composables'
 import type { TimeRange } from '#renderer/composables/charts/range'
 import { Button, CopyButton, Panel } from '#renderer/ui'
+import { tr, translate } from '#renderer/ui/i18n'
 
 const props = defineProps<{
   clusterId: string
@@ -17,22 +17,13 @@ const props = defineProps<{
   isSelected: boolean
 }>()
 defineEmits<{ clear: [] }>()
-const { t } = useI18n()
 const router = useRouter()
-const [access, clusters, format, time, translate] = [
-  useAccess(),
-  useClusters(),
-  useFormat(),
-  useTime(),
-  useTranslation(),
-]
+const [access, clusters, format, time] = [useAccess(), useClusters(), useFormat(), useTime()]
 const fields = computed(() => activityFields(props.report, format.value.clock))
 const spanText = ({ fromMs, toMs }: TimeRange): string =>
-  t('activity.span', { from: format.value.when(fromMs), to: format.value.when(toMs, fromMs) })
-const heading = computed(() =>
-  props.isSelected || !time.isLive ? spanText(props.report.period) : t('activity.present'),
-)
-const against = computed(() => t('activity.against', { span: spanText(props.report.before) }))
+  tr`${format.value.when(fromMs)} to ${format.value.when(toMs, fromMs)}`
+const heading = computed(() => (props.isSelected || !time.isLive ? spanText(props.report.period) : tr`The last minute`))
+const against = computed(() => tr`Compared with ${spanText(props.report.before)}`)
 const hasLogs = computed(() => access.canQuote(props.clusterId) && clusters.byId(props.clusterId)?.isManaged === false)
 
 function openLogs(): void {
@@ -43,7 +34,7 @@ function openLogs(): void {
 function copiedText(): string {
   const { title, lead, also, notes } = fields.value
   const { fromMs, toMs } = props.report.period
-  const span = t('activity.span', { from: format.value.dateTime(fromMs), to: format.value.when(toMs, fromMs) })
+  const span = tr`${format.value.dateTime(fromMs)} to ${format.value.when(toMs, fromMs)}`
   const linesOf = ({ text, statement }: WordedFinding): string[] => [
     `- ${translate(text)}`,
     ...(statement ? [`  ${statement}`] : []),
@@ -59,10 +50,10 @@ function copiedText(): string {
 </script>
 
 <template>
-  <Panel :class="{ selected: isSelected }" :heading="heading" :aria-label="t('activity.card')">
+  <Panel :class="{ selected: isSelected }" :heading="heading" :aria-label="tr`What differed`">
     <template v-if="isSelected" #tools>
-      <button type="button" class="q-link" @click="time.zoomIn()">{{ t('shell.time.zoomIn') }}</button>
-      <button type="button" class="q-link" @click="$emit('clear')">{{ t('activity.clear') }}</button>
+      <button type="button" class="q-link" @click="time.zoomIn()">{{ tr`Zoom in` }}</button>
+      <button type="button" class="q-link" @click="$emit('clear')">{{ tr`Clear` }}</button>
     </template>
     <div class="said">
       <p class="verdict" :data-verdict="report.verdict" :aria-live="isSelected ? 'polite' : 'off'">
@@ -71,7 +62,7 @@ function copiedText(): string {
       <ActivityFindings :findings="fields.lead ? [fields.lead] : []" :also="fields.also" />
       <p v-for="note of fields.notes" :key="note.en" class="faint">{{ translate(note) }}</p>
       <div class="q-row foot">
-        <Button v-if="hasLogs" size="s" @press="openLogs">{{ t('activity.logs') }}</Button>
+        <Button v-if="hasLogs" size="s" @press="openLogs">{{ tr`Logs of this period` }}</Button>
         <CopyButton :text="copiedText" />
         <small>{{ against }}</small>
       </div>

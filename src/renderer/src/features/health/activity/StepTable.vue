@@ -1,22 +1,21 @@
 <script setup lang="ts">
 /** The charts as a table, newest first. Opening a row selects its step, or extends the selection to it. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ActivitySeries } from '#contract/activity'
 import { useFormat } from '#renderer/composables'
 import { pointAt, readingOf } from '#renderer/composables/charts/points'
 import type { TimeRange } from '#renderer/composables/charts/range'
 import { stepAt } from '#renderer/composables/charts/steps'
 import { DataTable, Panel, type Column } from '#renderer/ui'
+import { tr } from '#renderer/ui/i18n'
 import type { ActivityCharts } from './useCharts'
 
 const period = defineModel<TimeRange | null>('period', { required: true })
 const props = defineProps<{ charts: ActivityCharts; series: ActivitySeries }>()
-const { t } = useI18n()
 const format = useFormat()
 const rows = computed(() => props.series.writesPerSecond.map((_, at) => stepAt(props.series, at)).reverse())
 const columns = computed((): Column<TimeRange>[] => [
-  { id: 'time', text: t('activity.time'), isHeader: true, value: ({ fromMs }) => format.value.when(fromMs) },
+  { id: 'time', text: tr`Time`, isHeader: true, value: ({ fromMs }) => format.value.when(fromMs) },
   ...Object.entries(props.charts).flatMap(([chartId, { label, series, formatValue }]) =>
     series.map((line): Column<TimeRange> => {
       const sortBy = ({ fromMs }: TimeRange): number | undefined => pointAt(line.points, fromMs)?.y
@@ -43,7 +42,7 @@ function select(step: TimeRange): void {
     <div class="steps">
       <DataTable
         openable
-        :label="t('activity.steps')"
+        :label="tr`Activity over time`"
         :rows="rows"
         :columns="columns"
         :row-key="({ fromMs }) => String(fromMs)"

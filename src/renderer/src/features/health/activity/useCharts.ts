@@ -1,14 +1,14 @@
 /** The four charts of Activity, as the properties of a `TimeChart`. Their table is made of the same. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ActivitySeries } from '#contract/activity'
 import { lagText, latencyText, rateText, WAIT_LABELS } from '#contract/activity-fields'
 import { WAITS } from '#core/observation'
-import { useFormat, useTranslation } from '#renderer/composables'
+import { useFormat } from '#renderer/composables'
 import type { ChartSeries, ValueFormatter } from '#renderer/composables/charts/points'
 import type { ScaleUnit } from '#renderer/composables/charts/scale'
 import { pointsOf } from '#renderer/composables/charts/steps'
 import { useMemberStyle } from '#renderer/composables/charts/useMemberStyle'
+import { tr, translate } from '#renderer/ui/i18n'
 import { comparableLags, lagPeaks, WAIT_COLOURS } from './model'
 
 export interface ActivityChart {
@@ -32,21 +32,20 @@ export function useCharts(
   nameOf: (nodeId: string) => string,
   isLatencyEstimate: () => boolean,
 ) {
-  const { t } = useI18n()
-  const [format, translate, styleOf] = [useFormat(), useTranslation(), useMemberStyle(clusterId)]
+  const [format, styleOf] = [useFormat(), useMemberStyle(clusterId)]
 
   return computed((): ActivityCharts => {
     const series = source()
-    const single = (id: string, field: 'writesPerSecond' | 'latencyMs') => {
+    const single = (id: 'writes' | 'latency', field: 'writesPerSecond' | 'latencyMs') => {
       const [values, peaks] = [series[field], series.peaks?.[field]]
-      const label = t(`activity.${id}`)
+      const label = id === 'writes' ? tr`Client writes` : tr`Write latency`
       const isKnown = values.some((value) => value !== null)
       const estimate = id === 'latency' && { isEstimateAt: isLatencyEstimate }
       const lines: ChartSeries[] = [{ id, label, colour: 'leader', points: pointsOf(series, values), ...estimate }]
       if (peaks)
         lines.push({
           id: 'peak',
-          label: t('activity.peakOf', { label }),
+          label: tr`${label}, peak`,
           colour: 'plain',
           points: pointsOf(series, peaks),
           ...estimate,
@@ -64,7 +63,7 @@ export function useCharts(
         formatValue: (ms, isEstimate) => translate(latencyText(ms, isEstimate ? 'sampled' : 'measured')),
       },
       lag: {
-        label: t('activity.lag'),
+        label: tr`Replication lag`,
         series: lags.map(({ nodeId, points, estimated = [] }) => ({
           id: nodeId,
           label: nameOf(nodeId),
@@ -79,7 +78,7 @@ export function useCharts(
           lagUnit === 'entries' ? format.value.number(value) : translate(lagText(value, lagUnit, isEstimate)),
       },
       sessions: {
-        label: t('activity.sessions'),
+        label: tr`Active sessions`,
         series: WAITS.flatMap((id) => {
           const values = series.active?.[id]
           if (!values || (id !== 'cpu' && !values.some(Boolean))) return []

@@ -1,11 +1,24 @@
 /** The figures above the three charts: the period's value against the time before, or why there is none. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ActivityReport } from '#contract/activity'
 import { lagText, latencyText, rateText } from '#contract/activity-fields'
-import type { Text } from '#core/base'
-import { useTranslation } from '#renderer/composables'
+import { t, type Text } from '#core/base'
+import { labelIn, tr, translate } from '#renderer/ui/i18n'
 import { lagPeaks } from './model'
+
+const ACTIVITY_NONE_LABELS = {
+  unrecorded: t`not recorded`,
+  writes: t`not counted here`,
+  idle: t`no writes`,
+  uncaught: t`too brief to be timed`,
+  latency: t`not timed here`,
+  lag: t`no replica measured`,
+}
+
+const ACTIVITY_SOURCE_LABELS = {
+  measured: t`The mean time of a write, as the engine measures it.`,
+  sampled: t`Estimated from the age of the writes that polls caught in progress. Fast writes are seldom caught.`,
+}
 
 export interface Figure {
   /** Null if it is unknown. The note then says why. */
@@ -15,17 +28,18 @@ export interface Figure {
 }
 
 export function useFigures(report: () => ActivityReport, nameOf: (nodeId: string) => string) {
-  const { t } = useI18n()
-  const translate = useTranslation()
-  const before = (value: Text): string => t('activity.before', { value: translate(value) })
-  const unknown = (reason: string): Omit<Figure, 'source'> => ({ value: null, note: t(`activity.none.${reason}`) })
+  const before = (value: Text): string => tr`${translate(value)} before`
+  const unknown = (reason: keyof typeof ACTIVITY_NONE_LABELS): Omit<Figure, 'source'> => ({
+    value: null,
+    note: labelIn(ACTIVITY_NONE_LABELS, reason),
+  })
 
   function writesOf({ writesPerSecond: { now, before: earlier }, observedMs }: ActivityReport) {
     if (now === null) return unknown(observedMs === 0 ? 'unrecorded' : 'writes')
     return { value: rateText(now), note: earlier === null ? '' : before(rateText(earlier)) }
   }
   function latencyOf({ latencyMs: { now, before: earlier, basis }, observedMs, verdict }: ActivityReport) {
-    const reason = { 'no-writes': 'idle', usual: 'uncaught', slow: 'latency', unknown: 'latency' }[verdict]
+    const reason = ({ 'no-writes': 'idle', usual: 'uncaught', slow: 'latency', unknown: 'latency' } as const)[verdict]
     if (now === null) return unknown(observedMs === 0 ? 'unrecorded' : reason)
     const textOf = (ms: number): string => translate(latencyText(ms, basis))
     return { value: textOf(now), note: earlier === null ? '' : before(textOf(earlier)) }
@@ -35,14 +49,14 @@ export function useFigures(report: () => ActivityReport, nameOf: (nodeId: string
     const [[now], [earlier]] = series ? [lagPeaks(series, read.period), lagPeaks(series, read.before)] : [[], []]
     if (now === undefined) return unknown('lag')
     const notes = [
-      now.peak > 0 && t('activity.peak', { name: nameOf(now.nodeId) }),
+      now.peak > 0 && tr`${nameOf(now.nodeId)} at the peak`,
       earlier && before(lagText(earlier.peak, earlier.unit, earlier.isEstimate)),
     ]
     return { value: translate(lagText(now.peak, now.unit, now.isEstimate)), note: notes.filter(Boolean).join(' · ') }
   }
   return computed((): Record<'writes' | 'latency' | 'lag', Figure> => ({
-    writes: { ...writesOf(report()), source: t('activity.sources.writes') },
-    latency: { ...latencyOf(report()), source: t(`activity.sources.${report().latencyMs.basis}`) },
-    lag: { ...lagOf(report()), source: t('activity.sources.lag') },
+    writes: { ...writesOf(report()), source: tr`Writes per second, as the engine counts them.` },
+    latency: { ...latencyOf(report()), source: labelIn(ACTIVITY_SOURCE_LABELS, report().latencyMs.basis) },
+    lag: { ...lagOf(report()), source: tr`The highest lag of each member.` },
   }))
 }

@@ -1,30 +1,22 @@
 <script setup lang="ts">
 /** The logs of all members and the store, interleaved, or of one member. Scrolling up pauses, so that nothing moves. */
 import { computed, reactive, shallowRef, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { entryText, foldEntries, LOG_LIMITS, type LogSeverity } from '#contract/logs'
 import { textOf } from '#core/base'
 import HostAccessButton from '#renderer/components/hosts/HostAccessButton.vue'
-import {
-  useAccess,
-  useTranslation,
-  useFailureFormatter,
-  useFormat,
-  useQueryValue,
-  useTime,
-} from '#renderer/composables'
+import { useAccess, useFailureFormatter, useFormat, useQueryValue, useTime } from '#renderer/composables'
 import { useLogs } from '#renderer/composables/logs/useLogs'
 import { Button, Checkbox, FailureNotice, LoadingState, Notice, Select, TextInput } from '#renderer/ui'
+import { labelIn, tr, translate } from '#renderer/ui/i18n'
+import { LOG_LEVEL_LABELS, LOG_SEVERITY_LABELS, LOG_SOURCE_LABELS } from './labels'
 
 const PAGE_ENTRIES = 500
 const LEVELS = ['debug', 'info', 'warning', 'error'] as const
 
 const props = defineProps<{ clusterId: string }>()
-const { t } = useI18n()
 const access = useAccess()
 const time = useTime()
 const format = useFormat()
-const translate = useTranslation()
 const formatFailure = useFailureFormatter()
 
 const member = useQueryValue('member')
@@ -46,7 +38,7 @@ const { page, failure, hasOlder, isLoading } = useLogs(
 )
 
 const level = shallowRef<LogSeverity>('debug')
-const levels = computed(() => LEVELS.map((value) => ({ value, text: t(`logs.levels.${value}`) })))
+const levels = computed(() => LEVELS.map((value) => ({ value, text: labelIn(LOG_LEVEL_LABELS, value) })))
 const showsUnrelated = shallowRef(false)
 const entries = computed(() => page.value?.entries ?? [])
 const unrelatedCount = computed(() => entries.value.filter(({ isUnrelated }) => isUnrelated).length)
@@ -62,7 +54,9 @@ const sources = computed(() => page.value?.sources ?? [])
 const readable = computed(() => sources.value.filter(({ problem }) => problem === null))
 const origins = computed(() => [
   ...new Set(
-    readable.value.map(({ kind, name }) => (kind === 'kernel' || kind === 'engine' ? t(`logs.${kind}`) : name)),
+    readable.value.map(({ kind, name }) =>
+      kind === 'kernel' || kind === 'engine' ? labelIn(LOG_SOURCE_LABELS, kind) : name,
+    ),
   ),
 ])
 /** Members with the same problem share a notice. */
@@ -101,31 +95,28 @@ watch([member, () => time.selection, grep, level, showsUnrelated, () => time.pla
 </script>
 
 <template>
-  <div v-if="!mayRead" class="q-page"><Notice>{{ t('logs.needsRole') }}</Notice></div>
+  <div v-if="!mayRead" class="q-page"><Notice>{{ tr`You need the operator role to read logs.` }}</Notice></div>
   <div v-else class="q-page logs">
     <div class="q-row">
       <TextInput
         v-model="grep"
         class="search"
         type="search"
-        :label="t('logs.search')"
-        :placeholder="t('logs.search')"
+        :label="tr`Search the logs`"
+        :placeholder="tr`Search the logs`"
         :maxlength="LOG_LIMITS.grepMax"
       />
-      <Select v-model="level" :label="t('logs.level')" :options="levels" />
+      <Select v-model="level" :label="tr`Level`" :options="levels" />
       <Checkbox
         v-if="unrelatedCount > 0"
         v-model="showsUnrelated"
-        :label="t('logs.unrelated', { n: unrelatedCount })"
+        :label="tr`Unrelated kernel lines (${unrelatedCount})`"
       />
       <template v-if="time.selection">
         <span>{{
-          t('activity.span', {
-            from: format.when(time.selection.fromMs),
-            to: format.when(time.selection.toMs, time.selection.fromMs),
-          })
+          tr`${format.when(time.selection.fromMs)} to ${format.when(time.selection.toMs, time.selection.fromMs)}`
         }}</span>
-        <Button size="s" @press="time.selection = null">{{ t('activity.keys.clear') }}</Button>
+        <Button size="s" @press="time.selection = null">{{ tr`Clear the selected period` }}</Button>
       </template>
     </div>
     <FailureNotice v-if="failure" :words="formatFailure(failure)" />
@@ -146,25 +137,29 @@ watch([member, () => time.selection, grep, level, showsUnrelated, () => time.pla
       role="log"
       aria-live="off"
       tabindex="0"
-      :aria-label="t('shell.tabs.logs')"
+      :aria-label="tr`Logs`"
       :aria-busy="isLoading"
       @scroll.passive="onScroll"
     >
       <p v-if="hasOlder" class="q-inset faint">
         <Button v-if="limit < LOG_LIMITS.entries" size="s" :busy="isLoading" @press="limit += PAGE_ENTRIES">{{
-          t('logs.older')
+          tr`Show older entries`
         }}</Button>
-        <template v-else>{{ t('logs.truncated') }}</template>
+        <template v-else>{{ tr`Older entries were left out. Move the time bar back to read them.` }}</template>
       </p>
-      <p v-if="rows.length === 0" class="q-inset" role="status">{{ t('logs.filtered') }}</p>
+      <p v-if="rows.length === 0" class="q-inset" role="status">
+        {{ tr`The filters hide all entries that were read.` }}
+      </p>
       <div v-for="{ entry, repeats } of rows" :key="entry.id" class="entry" :data-severity="entry.severity">
-        <time class="faint" :title="entry.isTimeEstimated ? t('logs.estimated') : format.dateTime(entry.atMs)"
+        <time
+          class="faint"
+          :title="entry.isTimeEstimated ? tr`This line has no timestamp of its own.` : format.dateTime(entry.atMs)"
           >{{ entry.isTimeEstimated ? '~' : '' }}{{ format.when(entry.atMs) }}</time
         >
         <b translate="no">{{ entry.member }}</b>
         <span class="faint" translate="no">{{ entry.program }}{{ entry.pid === null ? '' : `[${entry.pid}]` }}</span>
         <b class="severity">{{
-          entry.severity && entry.severity !== 'info' ? t(`logs.severities.${entry.severity}`) : ''
+          entry.severity && entry.severity !== 'info' ? labelIn(LOG_SEVERITY_LABELS, entry.severity) : ''
         }}</b>
         <div>
           <samp translate="no">{{ entryText(entry) }}</samp>
@@ -175,18 +170,20 @@ watch([member, () => time.selection, grep, level, showsUnrelated, () => time.pla
             variant="quiet"
             :aria-expanded="unfolded.has(entry.id)"
             @press="unfolded.delete(entry.id) || unfolded.add(entry.id)"
-            >{{ t('logs.repeats', { n: repeats.length, when: format.when((repeats.at(-1) ?? entry).atMs) }) }}</Button
+            >{{ tr`${repeats.length} more like this, until ${format.when((repeats.at(-1) ?? entry).atMs)}` }}</Button
           >
         </div>
       </div>
     </div>
     <p v-else-if="!isLoading && readable.some(({ kind }) => kind !== 'kernel')" role="status">
-      {{ t(grep ? 'logs.noMatch' : 'logs.empty') }}
-      {{ hasOlder ? t('logs.truncated') : '' }}
+      {{ grep ? tr`No entries match in the selected time range.` : tr`Nothing was logged in the selected time range.` }}
+      {{ hasOlder ? tr`Older entries were left out. Move the time bar back to read them.` : '' }}
     </p>
     <div v-if="origins.length > 0" class="q-row">
-      <p class="q-grow faint">{{ t('logs.from', { sources: origins.join(', ') }) }}</p>
-      <Button v-if="!isAtEnd" size="s" @press="toEnd">{{ t('logs.newest') }}</Button>
+      <p class="q-grow faint">
+        {{ tr`Passwords and literals are redacted on a best-effort basis. Read from ${origins.join(', ')}.` }}
+      </p>
+      <Button v-if="!isAtEnd" size="s" @press="toEnd">{{ tr`Jump to newest` }}</Button>
     </div>
   </div>
 </template>

@@ -4,33 +4,28 @@
  * An edit opens the plan of `set`.
  */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Pencil } from 'lucide-vue-next'
 import { CHECK_TIMEOUT_MS, type ParameterRow } from '#contract/readiness'
 import { textOf } from '#core/base'
 import {
   useConsole,
   useOperations,
-  useTranslation,
   useFailureFormatter,
   useQueryValue,
   useRequest,
   useTime,
 } from '#renderer/composables'
+import { READINESS_SEVERITY_LABELS } from '#renderer/composables/labels/incidents'
 import { useVerbs } from '#renderer/composables/operations/useVerbs'
 import { Badge, Button, FailureNotice, IconButton, LoadingState, Notice, TextInput } from '#renderer/ui'
+import { labelIn, tr, translate } from '#renderer/ui/i18n'
+import { READINESS_PARAMETER_LABELS } from './labels'
 import ParameterCell from './ParameterCell.vue'
 import ParameterEditor from './ParameterEditor.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const TONES = { critical: 'lost', warning: 'risk', info: 'neutral' } as const
-const [{ t }, client, time, translate, describeFailure] = [
-  useI18n(),
-  useConsole(),
-  useTime(),
-  useTranslation(),
-  useFailureFormatter(),
-]
+const [client, time, describeFailure] = [useConsole(), useTime(), useFailureFormatter()]
 const {
   run,
   value: table,
@@ -93,40 +88,33 @@ watch(
 
 <template>
   <div ref="root" class="q-page">
-    <Notice v-if="!time.isLive">{{ t('readiness.parameters.onlyLive') }}</Notice>
+    <Notice v-if="!time.isLive">{{ tr`These are the current values. Past changes are listed as events.` }}</Notice>
     <div class="q-toolbar">
-      <TextInput
-        v-model="filter"
-        type="search"
-        :label="t('readiness.parameters.filter')"
-        :placeholder="t('readiness.parameters.filter')"
-      />
-      <Button :busy="busy" @press="run()">{{ t('readiness.check') }}</Button>
+      <TextInput v-model="filter" type="search" :label="tr`Filter parameters`" :placeholder="tr`Filter parameters`" />
+      <Button :busy="busy" @press="run()">{{ tr`Check now` }}</Button>
     </div>
     <FailureNotice v-if="failure" :words="describeFailure(failure)" />
     <LoadingState v-else-if="!table" />
     <Notice v-else-if="member && members.length > 0 && chosen.length === 0">{{
-      t('page.noSuchMember', { member })
+      tr`${member} is not a member of this cluster.`
     }}</Notice>
-    <p v-else-if="rows.length === 0 && unread.length === 0" class="faint">{{ t('readiness.parameters.none') }}</p>
-    <Notice
-      v-for="{ name, error } of unread"
-      :key="name"
-      severity="warning"
-      :title="t('readiness.parameters.unread', { name })"
-      >{{ translate(error) }}</Notice
-    >
+    <p v-else-if="rows.length === 0 && unread.length === 0" class="faint">
+      {{ tr`Quorate reads no parameters here.` }}
+    </p>
+    <Notice v-for="{ name, error } of unread" :key="name" severity="warning" :title="tr`Could not read ${name}`">{{
+      translate(error)
+    }}</Notice>
     <details v-for="section of rows.length > 0 ? sections : []" :key="section.id" :open="section.isOpen">
       <summary @click.prevent="unfolded[section.id] = !unfolded[section.id]">
-        {{ t(`readiness.parameters.${section.id}`) }} <small>{{ section.rows.length }}</small>
+        {{ labelIn(READINESS_PARAMETER_LABELS, section.id) }} <small>{{ section.rows.length }}</small>
       </summary>
       <table v-if="section.isOpen && section.rows.length > 0" class="q-grid">
         <thead>
           <tr>
-            <th scope="col">{{ t('readiness.parameters.name') }}</th>
-            <th v-if="section.id === 'same'" scope="col">{{ t('readiness.parameters.value') }}</th>
+            <th scope="col">{{ tr`Parameter` }}</th>
+            <th v-if="section.id === 'same'" scope="col">{{ tr`Value` }}</th>
             <th v-for="{ name, isLeader } of section.id === 'same' ? [] : columns" :key="name" scope="col">
-              {{ name }} <small v-if="isLeader">{{ t('readiness.parameters.leads') }}</small>
+              {{ name }} <small v-if="isLeader">{{ tr.context('readiness')`leader` }}</small>
             </th>
           </tr>
         </thead>
@@ -134,12 +122,12 @@ watch(
           <tr v-for="row of section.rows" :key="row.name" :class="{ edited: edited === row.name }">
             <th scope="row">
               <code>{{ row.name }}</code> <Badge v-if="row.severity" :tone="TONES[row.severity]">{{
-                t(`readiness.severities.${row.severity}`)
+                labelIn(READINESS_SEVERITY_LABELS, row.severity)
               }}</Badge>
               <IconButton
                 v-if="row.canSet && offersSet"
                 size="s"
-                :label="t('readiness.parameters.edit', { name: row.name })"
+                :label="tr`Edit ${row.name}`"
                 @press="edited = row.name"
                 ><Pencil :size="12" aria-hidden="true"
               /></IconButton>

@@ -1,26 +1,25 @@
 <script setup lang="ts">
 /** A member's value of a parameter, marked if it differs from `compared`. */
-import { useI18n } from 'vue-i18n'
 import type { ParameterRow } from '#contract/readiness'
+import { tr } from '#renderer/ui/i18n'
 
 type Setting = ParameterRow['values'][number] | undefined
 
 defineProps<{ setting: Setting; compared?: Setting; isUnread?: boolean }>()
-const { t } = useI18n()
 </script>
 
 <template>
   <td v-if="setting" :title="setting.origin" translate="no">
     <component :is="compared && compared.value !== setting.value ? 'mark' : 'span'">
       <code v-if="setting.value">{{ setting.value }}</code>
-      <small v-else>{{ t('readiness.unset') }}</small>
+      <small v-else>{{ tr`not set` }}</small>
     </component>
     <p v-if="setting.saved !== undefined" class="faint">
-      {{ t('readiness.parameters.saved', { value: setting.saved || t('readiness.unset') }) }}
+      {{ tr`after a restart: ${setting.saved || tr`not set`}` }}
     </p>
   </td>
-  <td v-else-if="isUnread"><small>{{ t('readiness.unchecked') }}</small></td>
-  <td v-else :title="t('readiness.parameters.absent')">–</td>
+  <td v-else-if="isUnread"><small>{{ tr`Not checked` }}</small></td>
+  <td v-else :title="tr`This member has no such parameter.`">–</td>
 </template>
 
 <style scoped>

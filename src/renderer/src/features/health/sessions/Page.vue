@@ -1,16 +1,16 @@
 <script setup lang="ts">
 /** Chooses the members whose sessions are read. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useEngines, useMoments, useQueryValue, useTime } from '#renderer/composables'
 import { useMemberViews } from '#renderer/composables/navigation/member-views'
 import { LoadingState, Notice } from '#renderer/ui'
+import { tr } from '#renderer/ui/i18n'
 import Sessions from './Sessions.vue'
 
 const props = defineProps<{ clusterId: string }>()
 /** Each is asked every few seconds, which must not become a load on a large cluster. */
 const MEMBERS_MAX = 9
-const [{ t }, engines, moments, time] = [useI18n(), useEngines(), useMoments(), useTime()]
+const [engines, moments, time] = [useEngines(), useMoments(), useTime()]
 const [member, viewsOf] = [useQueryValue('member'), useMemberViews()]
 const summary = moments.summaryOf(props.clusterId)
 
@@ -30,13 +30,15 @@ const members = computed(() => {
 <template>
   <div class="q-page">
     <LoadingState v-if="engines.length === 0" />
-    <Notice v-else-if="!viewsOf(clusterId).includes('sessions')">{{ t('sessions.unavailable') }}</Notice>
+    <Notice v-else-if="!viewsOf(clusterId).includes('sessions')">{{
+      tr`This view needs the operator role, and an engine whose sessions Quorate reads.`
+    }}</Notice>
     <Notice v-else-if="members.length === 0">{{
-      member && summary ? t('page.noSuchMember', { member }) : t('page.nothingHeard')
+      member && summary ? tr`${member} is not a member of this cluster.` : tr`No member has responded yet`
     }}</Notice>
     <template v-else>
       <Notice v-if="members.length < chosen.length">{{
-        t('sessions.some', { n: members.length, all: chosen.length })
+        tr`Shows ${members.length} of ${chosen.length} members. Choose a member to see another.`
       }}</Notice>
       <Sessions
         :key="members.map(({ nodeId, name }) => nodeId + name).join()"

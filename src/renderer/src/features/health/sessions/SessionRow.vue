@@ -1,28 +1,35 @@
 <script setup lang="ts">
 /** One session on a line, which opens to its details and its verbs. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { SESSION_VERBS, type ListedSession, type SessionVerb } from '#contract/sessions'
-import { useFormat, useTranslation } from '#renderer/composables'
+import { useFormat } from '#renderer/composables'
 import { Badge, Button } from '#renderer/ui'
+import { labelIn, translate } from '#renderer/ui/i18n'
+import {
+  SESSION_FIELD_LABELS,
+  SESSION_KIND_LABELS,
+  SESSION_ROOT_LABELS,
+  SESSION_STATE_LABELS,
+  SESSION_VERB_LABELS,
+} from './labels'
 
 const props = defineProps<{ session: ListedSession; member: string; root?: 'root' | 'likely' | undefined }>()
 defineEmits<{ plan: [verb: SessionVerb] }>()
-const { t } = useI18n()
-const [format, translate] = [useFormat(), useTranslation()]
+const format = useFormat()
 const isOpen = ref(props.root !== undefined || (props.session.kind === 'replay' && props.session.state === 'waiting'))
 const fields = computed(() => {
   const { user, client, database, transactionMs, holds, waitsFor, blockedBy, isInferred, statement, state } =
     props.session
-  return Object.entries({
-    client: [user, client].filter(Boolean).join('@'),
-    database,
-    transaction: transactionMs !== null && format.value.span(transactionMs),
-    holds,
-    waitsFor,
-    [isInferred ? 'likelyBlockedBy' : 'blockedBy']: blockedBy.join(', '),
-    [state.startsWith('idle') ? 'lastStatement' : 'statement']: statement,
-  }).filter(([, value]) => value)
+  const all = [
+    ['client', [user, client].filter(Boolean).join('@')],
+    ['database', database],
+    ['transaction', transactionMs !== null && format.value.span(transactionMs)],
+    ['holds', holds],
+    ['waitsFor', waitsFor],
+    [isInferred ? 'likelyBlockedBy' : 'blockedBy', blockedBy.join(', ')],
+    [state.startsWith('idle') ? 'lastStatement' : 'statement', statement],
+  ] as const
+  return all.filter(([, value]) => value)
 })
 const whyNot = computed(() => props.session.whyNot.terminate ?? props.session.whyNot.cancel)
 </script>
@@ -33,20 +40,20 @@ const whyNot = computed(() => props.session.whyNot.terminate ?? props.session.wh
       <span translate="no">{{ member }}</span>
       <span class="mono">{{ session.id }}</span>
       <b translate="no">{{ session.application ?? session.user }}</b>
-      <Badge v-if="root" tone="risk">{{ t(`sessions.${root}`) }}</Badge>
-      <Badge v-if="session.kind !== 'client'">{{ t(`sessions.kinds.${session.kind}`) }}</Badge>
+      <Badge v-if="root" tone="risk">{{ labelIn(SESSION_ROOT_LABELS, root) }}</Badge>
+      <Badge v-if="session.kind !== 'client'">{{ labelIn(SESSION_KIND_LABELS, session.kind) }}</Badge>
       <span v-if="!isOpen && session.statement" class="brief mono faint">{{
         session.statement.replace(/(?<=^.{80}).+/u, '…')
       }}</span>
       <span class="state"
-        >{{ t(`sessions.states.${session.state}`)
+        >{{ labelIn(SESSION_STATE_LABELS, session.state)
         }}{{ session.stateMs === null ? '' : ` · ${format.span(session.stateMs)}` }}</span
       >
     </button>
     <template v-if="isOpen">
       <dl>
         <template v-for="[key, value] of fields" :key="key">
-          <dt>{{ t(`sessions.fields.${key}`) }}</dt>
+          <dt>{{ labelIn(SESSION_FIELD_LABELS, key) }}</dt>
           <dd translate="no" :class="{ mono: /statement/i.test(key) }">{{ value }}</dd>
         </template>
       </dl>
@@ -58,7 +65,7 @@ const whyNot = computed(() => props.session.whyNot.terminate ?? props.session.wh
           :variant="verb === 'terminate' ? 'danger' : 'default'"
           :disabled="session.whyNot[verb] !== null"
           @press="$emit('plan', verb)"
-          >{{ t(`sessions.${verb}`) }}</Button
+          >{{ labelIn(SESSION_VERB_LABELS, verb) }}</Button
         >
         <span v-if="whyNot" class="faint">{{ translate(whyNot) }}</span>
       </div>

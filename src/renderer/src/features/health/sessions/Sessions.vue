@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The sessions of some members now: totals, the blocking trees, and who holds the connections. */
 import { computed, ref, useTemplateRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import {
   SESSION_STATES,
   type BlockingRow,
@@ -10,9 +9,12 @@ import {
   type MemberSessions,
   type SessionVerb,
 } from '#contract/sessions'
-import { useFormat, useOperations, useTime, useTranslation } from '#renderer/composables'
+import { t } from '#core/base'
+import { useFormat, useOperations, useTime } from '#renderer/composables'
 import { useSessions } from '#renderer/composables/sessions/useSessions'
 import { DataTable, Notice, Panel, Segmented, TextInput, type Column } from '#renderer/ui'
+import { labelIn, locale, tr, translate } from '#renderer/ui/i18n'
+import { SESSION_BY_LABELS, SESSION_STATE_LABELS } from './labels'
 import type { Member, Reading } from './reading'
 import SessionRow from './SessionRow.vue'
 import Totals from './Totals.vue'
@@ -23,8 +25,7 @@ type OnMember<Row> = Row & { readonly member: Member }
 const props = defineProps<{ clusterId: string; members: readonly Member[] }>()
 const INTERVAL_MS = 5_000
 const ROWS_MAX = 100
-const { t, locale } = useI18n()
-const [format, translate] = [useFormat(), useTranslation()]
+const format = useFormat()
 const [operations, time] = [useOperations(), useTime()]
 const element = useTemplateRef<HTMLElement>('root')
 /** No row may move under the pointer. */
@@ -57,29 +58,33 @@ const blocking = computed(() =>
   read.value.flatMap(({ member, blocking: tree }) => tree.map((row) => ({ ...row, member, root: rootOf(row, tree) }))),
 )
 /** It speaks only for the members that were read. */
-const noneBlocked = computed(() =>
-  t('sessions.noneOn', {
-    names: new Intl.ListFormat(locale.value).format(read.value.map(({ member }) => member.name)),
-  }),
+const noneBlocked = computed(
+  () =>
+    tr`No session is blocked on ${new Intl.ListFormat(locale.value).format(read.value.map(({ member }) => member.name))}`,
 )
 
 const view = ref<'clients' | 'sessions'>('clients')
 const views = computed(() =>
-  (['clients', 'sessions'] as const).map((value) => ({ value, text: t(`sessions.by.${value}`) })),
+  (['clients', 'sessions'] as const).map((value) => ({ value, text: labelIn(SESSION_BY_LABELS, value) })),
 )
 const clients = computed(() =>
   read.value.flatMap((each) => each.clients.map((row) => ({ ...row, member: each.member }))),
 )
-const LABELS: Readonly<Record<string, (row: OnMember<ClientGroup>) => string>> = {
-  'sessions.application': ({ application }) => application ?? '–',
-  'sessions.fields.client': ({ user, client }) => [user, client].filter(Boolean).join('@'),
-  'activity.member': ({ member }) => member.name,
+const HEADINGS = { application: t`Application`, client: t`Client`, member: t.context('activity')`Member` }
+const LABELS: Readonly<Record<keyof typeof HEADINGS, (row: OnMember<ClientGroup>) => string>> = {
+  application: ({ application }) => application ?? '–',
+  client: ({ user, client }) => [user, client].filter(Boolean).join('@'),
+  member: ({ member }) => member.name,
 }
 const columns = computed((): Column<OnMember<ClientGroup>>[] => [
-  ...Object.entries(LABELS).map(([id, sortBy]) => ({ id, text: t(id), sortBy })),
+  ...(['application', 'client', 'member'] as const).map((id) => ({
+    id,
+    text: labelIn(HEADINGS, id),
+    sortBy: LABELS[id],
+  })),
   ...SESSION_STATES.map((id): Column<ClientGroup> => ({
     id,
-    text: t(`sessions.states.${id}`),
+    text: labelIn(SESSION_STATE_LABELS, id),
     align: 'end',
     value: ({ states }) => format.value.number(states[id]),
     sortBy: ({ states }) => states[id],
@@ -107,17 +112,19 @@ const plan = (verb: SessionVerb, { member, ref: session }: OnMember<ListedSessio
 <template>
   <div ref="root" class="q-stack">
     <Notice v-if="time.recording && read[0]">{{
-      t('recordings.sessions', { time: format.when(read[0].atMs) })
+      tr`These sessions were saved at ${format.when(read[0].atMs)}.`
     }}</Notice>
-    <Notice v-else-if="!time.isFleetLive">{{ t('sessions.onlyLive') }}</Notice>
+    <Notice v-else-if="!time.isFleetLive">{{
+      tr`These are the current sessions, not those at the selected time.`
+    }}</Notice>
     <Totals :readings="readings" />
     <template v-if="read.length > 0">
       <Notice v-for="note of distinct(({ notes }) => notes.map((each) => translate(each)))" :key="note">{{
         note
       }}</Notice>
-      <Panel flush :heading="t('sessions.tree')">
+      <Panel flush :heading="tr`Blocking tree`">
         <p v-if="blocking.length === 0" class="q-inset">{{ noneBlocked }}</p>
-        <ul v-else :aria-label="t('sessions.tree')">
+        <ul v-else :aria-label="tr`Blocking tree`">
           <SessionRow
             v-for="row of blocking"
             :key="`${row.member.nodeId} ${row.ref}`"
@@ -131,18 +138,18 @@ const plan = (verb: SessionVerb, { member, ref: session }: OnMember<ListedSessio
           />
         </ul>
         <p v-if="omittedOf('blocking') > 0" class="q-inset faint">
-          {{ t('sessions.more', { n: format.number(omittedOf('blocking')) }) }}
+          {{ tr.context('sessions')`${format.number(omittedOf('blocking'))} more are not shown.` }}
         </p>
       </Panel>
-      <Panel flush :heading="t('sessions.all')">
-        <template #tools><Segmented v-model="view" :label="t('sessions.all')" :options="views" /></template>
+      <Panel flush :heading="tr`All connections`">
+        <template #tools><Segmented v-model="view" :label="tr`All connections`" :options="views" /></template>
         <DataTable
           v-if="view === 'clients'"
           class="clients"
           :rows="clients"
           :columns="columns"
           :row-key="keyOf"
-          :label="t('sessions.all')"
+          :label="tr`All connections`"
         >
           <template v-for="(labelOf, id) in LABELS" :key="id" #[`cell-${id}`]="{ row }">
             <span translate="no">{{ labelOf(row) }}</span>
@@ -150,14 +157,9 @@ const plan = (verb: SessionVerb, { member, ref: session }: OnMember<ListedSessio
         </DataTable>
         <template v-else>
           <div class="q-inset">
-            <TextInput
-              v-model="search"
-              type="search"
-              :label="t('sessions.search')"
-              :placeholder="t('sessions.search')"
-            />
+            <TextInput v-model="search" type="search" :label="tr`Find a session`" :placeholder="tr`Find a session`" />
           </div>
-          <ul :aria-label="t('sessions.all')">
+          <ul :aria-label="tr`All connections`">
             <SessionRow
               v-for="row of matching.slice(0, ROWS_MAX)"
               :key="`${row.member.nodeId} ${row.ref}`"
@@ -167,9 +169,11 @@ const plan = (verb: SessionVerb, { member, ref: session }: OnMember<ListedSessio
             />
           </ul>
         </template>
-        <p v-if="omitted > 0" class="q-inset faint">{{ t('sessions.more', { n: format.number(omitted) }) }}</p>
+        <p v-if="omitted > 0" class="q-inset faint">
+          {{ tr.context('sessions')`${format.number(omitted)} more are not shown.` }}
+        </p>
       </Panel>
-      <p class="faint">{{ t('sessions.source', { source: distinct(({ source }) => [source]).join('; ') }) }}</p>
+      <p class="faint">{{ tr`Literals are redacted. Source: ${distinct(({ source }) => [source]).join('; ')}.` }}</p>
     </template>
   </div>
 </template>

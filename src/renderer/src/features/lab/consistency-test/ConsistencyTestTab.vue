@@ -1,13 +1,20 @@
 <script setup lang="ts">
 /** The timeline of a consistency test, above its progress or verdict. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { ScanSearch } from 'lucide-vue-next'
 import { checkCommandOf, verdictOf } from '#contract/consistency-test'
 import { textOf } from '#core/base'
 import { LEVELS } from '#managed/core/machine'
-import { useTranslation, useFormat, useTime } from '#renderer/composables'
+import { useFormat, useTime } from '#renderer/composables'
 import { CopyButton, EmptyState, Notice, Panel, Progress } from '#renderer/ui'
+import { findLabel, labelIn, tr, translate } from '#renderer/ui/i18n'
+import {
+  LEVEL_MEANINGS,
+  PROBE_LEVEL_LABELS,
+  PROBE_MODEL_LABELS,
+  PROBE_PHASE_LABELS,
+  PROBE_VERDICT_LABELS,
+} from './labels'
 import TestTimeline from './TestTimeline.vue'
 import TestVerdict from './TestVerdict.vue'
 import VerdictMark from './VerdictMark.vue'
@@ -15,8 +22,6 @@ import type { ConsistencyTestControls } from './useConsistencyTest'
 
 const props = defineProps<{ probe: ConsistencyTestControls }>()
 defineEmits<{ moment: [] }>()
-const { t } = useI18n()
-const translate = useTranslation()
 const [format, time] = [useFormat(), useTime()]
 /** The latest run, unless it started after the selected time. */
 const run = computed(() =>
@@ -25,8 +30,12 @@ const run = computed(() =>
 const done = computed(() => (run.value?.phase === 'done' ? run.value : null))
 const settings = computed(() => run.value?.settings ?? props.probe.settings)
 const status = computed(() => {
-  if (done.value) return t(`probe.verdicts.${verdictOf(done.value)}`)
-  return run.value ? t(`probe.phases.${run.value.isCancelled ? 'cancelling' : run.value.phase}`) : ''
+  if (done.value) return labelIn(PROBE_VERDICT_LABELS, verdictOf(done.value))
+  return run.value
+    ? run.value.isCancelled
+      ? tr`Cancelling: clearing the faults first`
+      : (findLabel(PROBE_PHASE_LABELS, run.value.phase) ?? '')
+    : ''
 })
 const note = computed(() => {
   if (!run.value) return ''
@@ -36,9 +45,9 @@ const note = computed(() => {
   } = run.value
   const areUndone = done.value && faults.length > 0 && faults.every(({ untilMs }) => untilMs !== null)
   return [
-    t('probe.counted', { n: format.value.number(ok + failed + unknown), open: format.value.number(failed + unknown) }),
-    t('probe.made', faults.length),
-    ...(areUndone ? [t('probe.undone')] : []),
+    tr`${format.value.number(ok + failed + unknown)} requests, ${format.value.number(failed + unknown)} without a response`,
+    faults.length === 0 ? tr`no faults` : faults.length === 1 ? tr`1 fault` : tr`${faults.length} faults`,
+    ...(areUndone ? [tr`all cleared`] : []),
   ].join(' · ')
 })
 const guarantees = computed(() =>
@@ -49,16 +58,12 @@ const guarantees = computed(() =>
         ? verdictOf(done.value)
         : (done.value.finding?.weaker.find((each) => each.level === level)?.verdict ?? null))
     const { model } = settings.value
-    const [name, means] =
-      model === 'kv'
-        ? [`probe.levels.${level}`, `probe.means.${level}`]
-        : [`probe.models.${model}`, `probe.means.${model}`]
     return {
       level,
       verdict,
-      name: t(name),
-      means: t(means),
-      word: t(`probe.verdicts.${verdict ?? (props.probe.offered.includes(level) ? 'untried' : 'refused')}`),
+      name: model === 'kv' ? labelIn(PROBE_LEVEL_LABELS, level) : labelIn(PROBE_MODEL_LABELS, model),
+      means: model === 'kv' ? labelIn(LEVEL_MEANINGS, level) : labelIn(LEVEL_MEANINGS, model),
+      word: labelIn(PROBE_VERDICT_LABELS, verdict ?? (props.probe.offered.includes(level) ? 'untried' : 'refused')),
     }
   }),
 )
@@ -71,14 +76,14 @@ const command = computed(() =>
 
 <template>
   <span class="visually-hidden" role="status">{{ status }}</span>
-  <Notice v-if="run?.trouble" severity="warning" :title="t('probe.trouble')"
+  <Notice v-if="run?.trouble" severity="warning" :title="tr`The test encountered an error`"
     ><span>{{ translate(textOf(run, 'trouble')) }}</span></Notice
   >
   <Notice v-if="done && done.keysLeft !== 0" severity="warning">{{
-    t('probe.keysLeft', { prefix: done.prefix })
+    tr`Keys with the prefix ${done.prefix} may remain in the cluster.`
   }}</Notice>
   <div class="probe">
-    <Panel class="above" :heading="t('probe.done')" :note="note">
+    <Panel class="above" :heading="tr`Test run`" :note="note">
       <template v-if="run" #tools
         ><small
           >{{ format.when(run.startedAtMs) }} – {{ format.when(run.startedAtMs + run.elapsedMs) }}</small
@@ -87,12 +92,16 @@ const command = computed(() =>
       <TestTimeline :run="run" :seconds="settings.seconds" />
     </Panel>
     <TestVerdict v-if="done" :key="done.prefix" :run="done" @moment="$emit('moment')" />
-    <Panel v-else :heading="t('probe.verdict')">
+    <Panel v-else :heading="tr`Verdict`">
       <EmptyState
         class="waiting"
         :icon="ScanSearch"
-        :title="status || t(time.isLive ? 'probe.none' : 'probe.noneThen')"
-        :text="t('probe.what')"
+        :title="
+          status || (time.isLive ? tr`Does this cluster meet its guarantee?` : tr`No test was recorded at that time`)
+        "
+        :text="
+          tr`Clients read and write dedicated keys while faults are injected and cleared. Then every response is checked, and the keys are deleted. Alerts are silenced during the faults.`
+        "
       >
         <Progress
           v-if="run"
@@ -104,7 +113,7 @@ const command = computed(() =>
       </EmptyState>
     </Panel>
     <div class="side" tabindex="0">
-      <Panel :heading="t('probe.each')" flush>
+      <Panel :heading="tr`Result by guarantee`" flush>
         <ul class="q-divided">
           <li v-for="{ level, verdict, name, means, word } of guarantees" :key="level">
             <b>{{ name }}</b
@@ -113,9 +122,10 @@ const command = computed(() =>
           </li>
         </ul>
       </Panel>
-      <Panel v-if="command" :heading="t('probe.same')">
+      <Panel v-if="command" :heading="tr`Reproduce`">
         <template #tools><CopyButton :text="command" bare /></template>
-        <small>{{ t('probe.sameText') }}</small><code>{{ command }}</code>
+        <small>{{ tr`The history is retained until the next test and can be checked on any computer.` }}</small
+        ><code>{{ command }}</code>
       </Panel>
     </div>
   </div>

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** Charts the injected faults and the responses per second over the duration of a consistency test. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ConsistencyTestRun } from '#contract/consistency-test'
 import { useFormat } from '#renderer/composables'
+import { labelIn, tr } from '#renderer/ui/i18n'
+import { probeFaultLabels } from './labels'
 
 const props = defineProps<{ run: ConsistencyTestRun | null; seconds: number }>()
-const { t } = useI18n()
 const format = useFormat()
 const TICKS = [0, 1, 2, 3, 4, 5]
 const percent = (ms: number): number => Math.max(0, Math.min(100, ms / props.seconds / 10))
@@ -20,8 +20,8 @@ const curve = computed(() => {
 })
 const faults = computed(() =>
   (props.run?.faults ?? []).map(({ kind, members, fromMs, untilMs }) => ({
-    text: t(`probe.fault.${kind}`, { members: members.join(', ') }),
-    at: t('probe.seconds', { n: (fromMs / 1_000).toFixed(1) }),
+    text: labelIn(probeFaultLabels(members.join(', ')), kind),
+    at: tr`${(fromMs / 1_000).toFixed(1)} s`,
     style: { left: `${percent(fromMs)}%`, right: `${100 - percent(untilMs ?? props.run?.elapsedMs ?? 0)}%` },
   })),
 )
@@ -30,22 +30,26 @@ const violation = computed(() => props.run?.finding?.smallest.find(({ isWrong })
 
 <template>
   <div class="course">
-    <span>{{ t('probe.faults') }}</span>
+    <span>{{ tr`Faults` }}</span>
     <div class="plot">
       <svg v-if="curve" viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
         <path class="area" :d="`${curve} V100 H0`" />
         <path class="line" :d="curve" />
       </svg>
-      <ul :aria-label="t('probe.faults')">
+      <ul :aria-label="tr`Faults`">
         <li v-for="(fault, at) of faults" :key="at" :style="fault.style" :title="`${fault.at}: ${fault.text}`">
           <span class="visually-hidden">{{ fault.at }}</span><b>{{ fault.text }}</b>
         </li>
       </ul>
-      <i v-if="violation" :style="{ left: `${percent(violation.untilMs)}%` }" :title="t('probe.wrongHere')" />
+      <i
+        v-if="violation"
+        :style="{ left: `${percent(violation.untilMs)}%` }"
+        :title="tr`The guarantee was violated here`"
+      />
     </div>
-    <span>{{ t('probe.rate') }}<small v-if="curve">{{ t('probe.upTo', { n: format.number(highest) }) }}</small></span>
+    <span>{{ tr`Responses per second` }}<small v-if="curve">{{ tr`up to ${format.number(highest)}` }}</small></span>
     <div class="axis" aria-hidden="true">
-      <span v-for="tick of TICKS" :key="tick">{{ t('probe.seconds', { n: (seconds * tick) / 5 }) }}</span>
+      <span v-for="tick of TICKS" :key="tick">{{ tr`${(seconds * tick) / 5} s` }}</span>
     </div>
   </div>
 </template>

@@ -1,15 +1,15 @@
 <script setup lang="ts">
 /** The settings of a consistency test, and its start or cancel button. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Play, X } from 'lucide-vue-next'
 import { CONSISTENCY_TEST_FAULTS, CONSISTENCY_TEST_MODELS } from '#contract/consistency-test'
 import { LEVELS } from '#managed/core/machine'
 import { Button, ConfirmDialog, Select } from '#renderer/ui'
+import { labelIn, tr } from '#renderer/ui/i18n'
+import { PROBE_KIND_LABELS, PROBE_LEVEL_LABELS, PROBE_MODEL_LABELS } from './labels'
 import type { ConsistencyTestControls } from './useConsistencyTest'
 
 const props = defineProps<{ probe: ConsistencyTestControls; disabled: boolean }>()
-const { t } = useI18n()
 const isConfirming = ref(false)
 /** Builds select options that include the current value: the command line may have set one that is not a preset. */
 const choices = <Value>(usual: readonly Value[], chosen: Value, textOf: (value: Value) => string) =>
@@ -17,20 +17,20 @@ const choices = <Value>(usual: readonly Value[], chosen: Value, textOf: (value: 
 const kindsIn = (joined: string) => CONSISTENCY_TEST_FAULTS.filter((kind) => joined.includes(kind))
 const faultsText = (joined: string): string =>
   joined === CONSISTENCY_TEST_FAULTS.join()
-    ? t('probe.kinds.all')
+    ? tr.context('probe')`all kinds`
     : kindsIn(joined)
-        .map((kind) => t(`probe.kinds.${kind}`))
-        .join(' + ') || t('probe.kinds.none')
+        .map((kind) => labelIn(PROBE_KIND_LABELS, kind))
+        .join(' + ') || tr`none`
 /** The single-key consistency levels, then the transaction models. */
 const guaranteeOptions = computed(() => [
   ...LEVELS.map((value) => ({
     value,
-    text: t(`probe.levels.${value}`),
+    text: labelIn(PROBE_LEVEL_LABELS, value),
     disabled: !props.probe.offered.includes(value),
   })),
   ...CONSISTENCY_TEST_MODELS.filter((value) => value !== 'kv').map((value) => ({
     value,
-    text: t('probe.ofTransactions', { model: t(`probe.models.${value}`) }),
+    text: tr`transactions: ${labelIn(PROBE_MODEL_LABELS, value)}`,
     disabled: !props.probe.hasTransactions,
   })),
 ])
@@ -43,9 +43,7 @@ const choose = (chosen: string): void =>
     model: CONSISTENCY_TEST_MODELS.find((each) => each === chosen) ?? 'kv',
   })
 const clients = computed(() => choices([2, 4, 8, 16, 32], props.probe.settings.clients, String))
-const seconds = computed(() =>
-  choices([5, 10, 20, 60, 300], props.probe.settings.seconds, (n) => t('probe.seconds', { n })),
-)
+const seconds = computed(() => choices([5, 10, 20, 60, 300], props.probe.settings.seconds, (n) => tr`${n} s`))
 const faults = computed(() =>
   choices(
     ['partition,kill', ...CONSISTENCY_TEST_FAULTS, CONSISTENCY_TEST_FAULTS.join(), ''],
@@ -64,7 +62,7 @@ function press(isConfirmed: boolean): void {
 
 <template>
   <label
-    >{{ t('probe.promise')
+    >{{ tr`Guarantee`
     }}<Select
       :model-value="guarantee"
       :options="guaranteeOptions"
@@ -72,7 +70,7 @@ function press(isConfirmed: boolean): void {
       @update:model-value="choose"
   /></label>
   <label
-    >{{ t('probe.clients')
+    >{{ tr`Clients`
     }}<Select
       :model-value="probe.settings.clients"
       :options="clients"
@@ -80,7 +78,7 @@ function press(isConfirmed: boolean): void {
       @update:model-value="probe.choose({ clients: $event })"
   /></label>
   <label
-    >{{ t('probe.for')
+    >{{ tr.context('probe')`Duration`
     }}<Select
       :model-value="probe.settings.seconds"
       :options="seconds"
@@ -88,7 +86,7 @@ function press(isConfirmed: boolean): void {
       @update:model-value="probe.choose({ seconds: $event })"
   /></label>
   <label
-    >{{ t('probe.faults')
+    >{{ tr`Faults`
     }}<Select
       :model-value="probe.settings.faults.join()"
       :options="faults"
@@ -103,13 +101,15 @@ function press(isConfirmed: boolean): void {
     @press="press(false)"
   >
     <template #icon><component :is="probe.isRunning ? X : Play" :size="13" aria-hidden="true" /></template
-    >{{ t(probe.isRunning ? 'probe.cancel' : probe.run ? 'probe.again' : 'probe.start') }}
+    >{{ probe.isRunning ? tr`Cancel` : probe.run ? tr`Run again` : tr`Start the test` }}
   </Button>
   <ConfirmDialog
     v-model:open="isConfirming"
-    :title="t('probe.ask.title')"
-    :description="t('probe.ask.text', { hosts: probe.hosts.join(', ') })"
-    :confirm="t('probe.start')"
+    :title="tr`Inject faults on remote hosts?`"
+    :description="
+      tr`The test will disrupt members on ${probe.hosts.join(', ')}. Other clients of this cluster will be affected.`
+    "
+    :confirm="tr`Start the test`"
     @confirm="press(true)"
   />
 </template>

@@ -1,20 +1,26 @@
 <script setup lang="ts">
 /** The verdict of a finished consistency test: a history diagram and a one-sentence summary. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Download, History, StepForward } from 'lucide-vue-next'
 import { verdictOf, type ConsistencyTestRun } from '#contract/consistency-test'
 import { textOf } from '#core/base'
 import { saveFile } from '#renderer/bridge/desktop'
-import { useTranslation, useFormat, useTime, useToasts } from '#renderer/composables'
+import { useFormat, useTime, useToasts } from '#renderer/composables'
 import { Button, Panel } from '#renderer/ui'
 import HistoryDrawing from '#renderer/components/history/HistoryDrawing.vue'
+import { labelIn, tr, translate } from '#renderer/ui/i18n'
+import {
+  LEVEL_MEANINGS,
+  PROBE_HELP_LABELS,
+  PROBE_LEVEL_LABELS,
+  PROBE_MODEL_LABELS,
+  PROBE_WHY_LABELS,
+  probeHeadings,
+} from './labels'
 import VerdictMark from './VerdictMark.vue'
 
 const props = defineProps<{ run: ConsistencyTestRun }>()
 const emit = defineEmits<{ moment: [] }>()
-const { t } = useI18n()
-const translate = useTranslation()
 const [format, time, toasts] = [useFormat(), useTime(), useToasts()]
 const step = ref<number | null>(null)
 const verdict = computed(() => verdictOf(props.run))
@@ -26,22 +32,23 @@ const summary = computed(() => {
   const { settings, counts, isCancelled, finding, faults } = props.run
   const consistency = settings.model === 'kv' ? settings.consistency : settings.model
   if (verdict.value === 'kept')
-    return [t('probe.allFit', { n: format.value.number(counts.ok) }), t(`probe.means.${consistency}`)]
+    return [
+      tr`All ${format.value.number(counts.ok)} responses satisfy the guarantee.`,
+      labelIn(LEVEL_MEANINGS, consistency),
+    ]
   if (verdict.value === 'undecided') {
     const why = isCancelled ? 'cancelled' : finding === null ? 'early' : counts.ok === 0 ? 'silent' : 'open'
-    return [t(`probe.why.${why}`), faults.some(({ untilMs }) => untilMs === null) ? '' : t(`probe.help.${why}`)]
+    return [
+      labelIn(PROBE_WHY_LABELS, why),
+      faults.some(({ untilMs }) => untilMs === null) ? '' : labelIn(PROBE_HELP_LABELS, why),
+    ]
   }
   const read = violation.value?.f === 'get' ? violation.value : null
   return [
     read
-      ? t('probe.wasTold', {
-          n: read.client,
-          by: read.by.join(', '),
-          key: read.key,
-          value: read.values.join(', ') || t('probe.nothing'),
-        })
-      : t('probe.noFit'),
-    t('probe.promised', { what: t(`probe.means.${consistency}`) }),
+      ? tr`${read.by.join(', ')} returned ${read.values.join(', ') || tr.context('probe')`nothing`} for ${read.key} to client ${read.client}.`
+      : tr`These responses are inconsistent.`,
+    tr`Given the other responses, this violates the guarantee: “${labelIn(LEVEL_MEANINGS, consistency)}”`,
   ]
 })
 
@@ -54,7 +61,7 @@ function openMoment(atMs: number): void {
 }
 async function save(): Promise<void> {
   const saved = await saveFile('probe-smallest.ndjson', props.run.smallestLines)
-  if (!saved.ok) toasts.fail(t('probe.notSaved'), saved.error)
+  if (!saved.ok) toasts.fail(tr`Could not save the file`, saved.error)
 }
 </script>
 
@@ -63,30 +70,40 @@ async function save(): Promise<void> {
     class="verdict"
     :class="verdict"
     :heading="
-      t(`probe.heading.${verdict}`, {
-        level:
+      labelIn(
+        probeHeadings(
           run.settings.model === 'kv'
-            ? t(`probe.levels.${run.settings.consistency}`)
-            : t(`probe.models.${run.settings.model}`),
-      })
+            ? labelIn(PROBE_LEVEL_LABELS, run.settings.consistency)
+            : labelIn(PROBE_MODEL_LABELS, run.settings.model),
+        ),
+        verdict,
+      )
     "
-    :note="requests.length ? t(verdict === 'broken' ? 'probe.smallest' : 'probe.sample') : ''"
+    :note="
+      requests.length
+        ? verdict === 'broken'
+          ? tr`minimal counterexample`
+          : tr`a sample from the middle of the test`
+        : ''
+    "
   >
     <template v-if="violation" #tools>
       <Button size="s" @press="nextStep"
-        ><template #icon><StepForward :size="13" aria-hidden="true" /></template>{{ t('probe.step') }}</Button
+        ><template #icon><StepForward :size="13" aria-hidden="true" /></template>{{ tr`Step` }}</Button
       >
       <Button size="s" @press="openMoment(violation.untilMs)"
-        ><template #icon><History :size="13" aria-hidden="true" /></template>{{ t('probe.moment') }}</Button
+        ><template #icon><History :size="13" aria-hidden="true" /></template>{{ tr`Go to this time` }}</Button
       >
       <Button v-if="run.smallestLines" size="s" @press="save"
-        ><template #icon><Download :size="13" aria-hidden="true" /></template>{{ t('probe.save') }}</Button
+        ><template #icon><Download :size="13" aria-hidden="true" /></template>{{ tr`Save` }}</Button
       >
     </template>
     <div class="inside">
       <template v-if="requests.length">
         <HistoryDrawing class="drawing" :requests="requests" :step="step" />
-        <small class="legend">{{ t('probe.legend') }}</small>
+        <small class="legend">{{
+          tr`Requests are shown in time order, not to scale. An arrow leads from a write to a read of its value. The label below each request shows which member responded, and when.`
+        }}</small>
       </template>
       <div class="said">
         <VerdictMark :verdict="verdict" />

@@ -1,6 +1,5 @@
 /** A cluster's latest consistency test, and the settings of the next one. */
 import { computed, reactive, shallowRef, watchEffect, type Ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import {
   CONSISTENCY_TEST_DEFAULTS,
   type ConsistencyTestRun,
@@ -10,11 +9,11 @@ import type { ManagedClusterState } from '#contract/managed'
 import { LEVELS } from '#managed/core/machine'
 import { levelsOf, PROTOCOLS } from '#managed/core/protocols'
 import { useConsole, useStream, useToasts } from '#renderer/composables'
+import { tr } from '#renderer/ui/i18n'
 
 export type ConsistencyTestControls = ReturnType<typeof useConsistencyTest>
 
 export function useConsistencyTest(clusterId: string, state: Readonly<Ref<ManagedClusterState | null>>) {
-  const { t } = useI18n()
   const client = useConsole()
   const toasts = useToasts()
   const run = shallowRef<ConsistencyTestRun | null>(null)
@@ -37,7 +36,7 @@ export function useConsistencyTest(clusterId: string, state: Readonly<Ref<Manage
   async function start(isConfirmed: boolean): Promise<void> {
     const started = await client.call('probe.start', { clusterId, settings: settings.value, isConfirmed })
     if (started.ok) toasts.withdraw(`${clusterId} probe`)
-    else toasts.fail(t('probe.notStarted'), started.error, `${clusterId} probe`)
+    else toasts.fail(tr`Could not start the test`, started.error, `${clusterId} probe`)
   }
   return reactive({
     run,

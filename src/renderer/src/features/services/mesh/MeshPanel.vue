@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The service mesh: who calls whom, the rules, and the identities. */
 import { computed, onScopeDispose, shallowRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Trash2 } from 'lucide-vue-next'
 import type { MeshStatus, RuleChange } from '#contract/mesh'
 import { ROUTE_LIMITS } from '#contract/routes'
@@ -11,6 +10,8 @@ import DeclaredBadge from '#renderer/components/config/DeclaredBadge.vue'
 import ResourceActions from '#renderer/components/editing/ResourceActions.vue'
 import { useAccess, useConsole, useFailureFormatter, useFormat, useToasts } from '#renderer/composables'
 import { Badge, Button, ConfirmDialog, DataTable, FailureNotice, IconButton, Panel } from '#renderer/ui'
+import { labelIn, tr } from '#renderer/ui/i18n'
+import { MESH_ACTION_LABELS, MESH_COLUMN_LABELS, MESH_VERDICT_LABELS } from './labels'
 import RuleForm from './RuleForm.vue'
 
 const REFRESH_MS = 2_000
@@ -18,7 +19,6 @@ const COUNTS = ['open', 'accepted', 'denied', 'wouldDeny'] as const
 const TONES = { allow: 'ok', deny: 'lost', 'would-deny': 'risk' } as const
 
 const props = defineProps<{ atMs: number | null; showsUnused: boolean }>()
-const { t } = useI18n()
 const client = useConsole()
 const access = useAccess()
 const format = useFormat()
@@ -43,7 +43,11 @@ onScopeDispose(() => {
   clearTimeout(timer)
 })
 
-const column = (id: string, width?: string) => ({ id, text: t(`mesh.columns.${id}`), ...(width && { width }) })
+const column = (id: keyof typeof MESH_COLUMN_LABELS, width?: string) => ({
+  id,
+  text: labelIn(MESH_COLUMN_LABELS, id),
+  ...(width && { width }),
+})
 const columns = computed(() => ({
   calls: [
     column('from', '20%'),
@@ -62,7 +66,7 @@ const columns = computed(() => ({
 
 function onChanged({ pendingRoutes }: RuleChange): void {
   if (pendingRoutes.length > 0)
-    toasts.show(t('mesh.rules'), t('mesh.pending', { routes: pendingRoutes.join(', ') }), 'warning')
+    toasts.show(tr`Rules`, tr`These routes do not enforce the rule yet: ${pendingRoutes.join(', ')}`, 'warning')
   void refresh()
 }
 
@@ -70,35 +74,41 @@ async function remove({ from, to, audit }: MeshRule): Promise<void> {
   removed.value = null
   const result = await client.call('mesh.removeRule', { from, to, audit }, { timeoutMs: ROUTE_LIMITS.changeTimeoutMs })
   if (result.ok) onChanged(result.value)
-  else toasts.fail(t('mesh.removeRule', { from, to }), result.error)
+  else toasts.fail(tr`Remove the rule from ${from} to ${to}`, result.error)
 }
 </script>
 
 <template>
   <Panel
     v-if="access.canAll('read') && (showsUnused || failure || status?.identities.length || status?.rules.length)"
-    :heading="t('mesh.title')"
+    :heading="tr`Mesh`"
     data-testid="mesh"
   >
     <template v-if="canChange" #tools>
-      <Button size="s" @press="isAdding = true">{{ t('mesh.add') }}</Button>
+      <Button size="s" @press="isAdding = true">{{ tr`Add a rule` }}</Button>
     </template>
     <div class="parts">
       <FailureNotice v-if="failure" :words="describe(failure)" />
-      <p v-if="status?.identities.length === 0" class="faint">{{ t('mesh.about') }}</p>
-      <p v-else-if="status && atMs !== null" class="faint">{{ t('mesh.onlyLive') }}</p>
+      <p v-if="status?.identities.length === 0" class="faint">
+        {{
+          tr`Routes that have a mesh identity connect to each other over mutual TLS. Rules control which identities may call each other; if no rule applies, all calls are allowed.`
+        }}
+      </p>
+      <p v-else-if="status && atMs !== null" class="faint">
+        {{ tr`Current calls and rules are shown. Denied calls appear in the event list.` }}
+      </p>
       <section v-if="status?.calls.length">
-        <h3>{{ t('mesh.calls') }}</h3>
+        <h3>{{ tr`Who calls whom` }}</h3>
         <DataTable
           :rows="status.calls"
           :columns="columns.calls"
           :row-key="({ from, to }) => `${from} ${to}`"
-          :label="t('mesh.calls')"
+          :label="tr`Who calls whom`"
         >
           <template #cell-from="{ row }">{{ row.from }}</template>
           <template #cell-to="{ row }">{{ row.to }}</template>
           <template #cell-verdict="{ row }"
-            ><Badge :tone="TONES[row.verdict]">{{ t(`mesh.verdicts.${row.verdict}`) }}</Badge></template
+            ><Badge :tone="TONES[row.verdict]">{{ labelIn(MESH_VERDICT_LABELS, row.verdict) }}</Badge></template
           >
           <template v-for="id of COUNTS" :key="id" #[`cell-${id}`]="{ row }">{{
             row.connections ? format.number(row.connections[id]) : '–'
@@ -106,18 +116,18 @@ async function remove({ from, to, audit }: MeshRule): Promise<void> {
         </DataTable>
       </section>
       <section v-if="status?.rules.length">
-        <h3>{{ t('mesh.rules') }}</h3>
+        <h3>{{ tr`Rules` }}</h3>
         <DataTable
           :rows="status.rules"
           :columns="columns.rules"
           :row-key="({ from, to, audit }) => `${from} ${to} ${audit}`"
-          :label="t('mesh.rules')"
+          :label="tr`Rules`"
         >
           <template #cell-from="{ row }">{{ row.from }}</template>
           <template #cell-to="{ row }">{{ row.to }}</template>
           <template #cell-action="{ row }">
-            {{ t(`mesh.actions.${row.action}`) }}
-            <Badge v-if="row.audit">{{ t('mesh.audit') }}</Badge>
+            {{ labelIn(MESH_ACTION_LABELS, row.action) }}
+            <Badge v-if="row.audit">{{ tr`Audit only` }}</Badge>
             <DeclaredBadge v-if="row.isDeclared" />
           </template>
           <template #cell-tools="{ row }">
@@ -130,7 +140,7 @@ async function remove({ from, to, audit }: MeshRule): Promise<void> {
             <IconButton
               v-if="!row.isDeclared"
               size="s"
-              :label="t('mesh.removeRule', { from: row.from, to: row.to })"
+              :label="tr`Remove the rule from ${row.from} to ${row.to}`"
               @press="removed = row"
               ><Trash2 :size="14" aria-hidden="true"
             /></IconButton>
@@ -138,12 +148,12 @@ async function remove({ from, to, audit }: MeshRule): Promise<void> {
         </DataTable>
       </section>
       <section v-if="status?.identities.length">
-        <h3>{{ t('mesh.identities') }}</h3>
+        <h3>{{ tr`Identities` }}</h3>
         <DataTable
           :rows="status.identities"
           :columns="columns.identities"
           :row-key="({ name }) => name"
-          :label="t('mesh.identities')"
+          :label="tr`Identities`"
         >
           <template #cell-name="{ row }">{{ row.name }}</template>
           <template #cell-routes="{ row }">{{ row.routes.join(', ') }}</template>
@@ -157,9 +167,9 @@ async function remove({ from, to, audit }: MeshRule): Promise<void> {
     <ConfirmDialog
       v-if="removed"
       open
-      :title="t('mesh.removeRule', { from: removed.from, to: removed.to })"
-      :description="t('mesh.removeText')"
-      :confirm="t('mesh.remove')"
+      :title="tr`Remove the rule from ${removed.from} to ${removed.to}`"
+      :description="tr`A less specific rule will then apply. If there is none, the calls will be allowed.`"
+      :confirm="tr`Remove`"
       @confirm="remove(removed)"
       @update:open="removed = null"
     />

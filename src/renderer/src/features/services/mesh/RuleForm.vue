@@ -1,23 +1,23 @@
 <script setup lang="ts">
 /** Sets a rule of the mesh. */
 import { computed, reactive, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { isRuleEnd, type RuleChange } from '#contract/mesh'
 import { ROUTE_LIMITS } from '#contract/routes'
 import type { MeshRule } from '#core/mesh'
 import FormDialog from '#renderer/components/editing/FormDialog.vue'
 import { useConsole } from '#renderer/composables'
 import { Checkbox, Field, Select, TextInput } from '#renderer/ui'
+import { labelIn, tr } from '#renderer/ui/i18n'
+import { MESH_ACTION_LABELS, MESH_COLUMN_LABELS } from './labels'
 
 const ENDS = ['from', 'to'] as const
 
 const emit = defineEmits<{ saved: [change: RuleChange]; close: [] }>()
-const { t } = useI18n()
 const client = useConsole()
 const draft = reactive<MeshRule>({ from: '', to: '', action: 'deny', audit: false })
 const rule = computed(() => ({ ...draft, from: draft.from.trim(), to: draft.to.trim() }))
 const actions = computed(() =>
-  (['deny', 'allow'] as const).map((value) => ({ value, text: t(`mesh.actions.${value}`) })),
+  (['deny', 'allow'] as const).map((value) => ({ value, text: labelIn(MESH_ACTION_LABELS, value) })),
 )
 const wasSubmitted = ref(false)
 
@@ -31,16 +31,20 @@ async function send(signal: AbortSignal) {
 </script>
 
 <template>
-  <FormDialog :title="t('mesh.add')" :action="t('mesh.save')" :send="send" @close="emit('close')">
+  <FormDialog :title="tr`Add a rule`" :action="tr`Save`" :send="send" @close="emit('close')">
     <Field
       v-for="end of ENDS"
       :key="end"
-      :label="t(`mesh.columns.${end}`)"
-      :hint="t('mesh.anyHint')"
-      :error="wasSubmitted && !isRuleEnd(rule[end]) ? t('mesh.nameRule') : null"
+      :label="labelIn(MESH_COLUMN_LABELS, end)"
+      :hint="tr`* stands for every identity.`"
+      :error="
+        wasSubmitted && !isRuleEnd(rule[end])
+          ? tr`Use up to 63 letters, digits or dashes, with no dash at the start or end.`
+          : null
+      "
       ><TextInput v-model="draft[end]" mono
     /></Field>
-    <Field :label="t('mesh.columns.action')"><Select v-model="draft.action" :options="actions" /></Field>
-    <Checkbox v-model="draft.audit" :label="t('mesh.auditLabel')" />
+    <Field :label="tr`Rule`"><Select v-model="draft.action" :options="actions" /></Field>
+    <Checkbox v-model="draft.audit" :label="tr`Audit only: record what the rule would deny, without enforcing it`" />
   </FormDialog>
 </template>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** One route: where it leads and why. HAProxy's statistics are not recorded, so a past moment shows none. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Trash2 } from 'lucide-vue-next'
 import {
   needsConsole,
@@ -24,8 +23,11 @@ import {
 import { Badge, DataTable, FailureNotice, IconButton } from '#renderer/ui'
 import DisabledBadge from '#renderer/components/editing/DisabledBadge.vue'
 import ResourceActions from '#renderer/components/editing/ResourceActions.vue'
+import { ROUTE_STATE_LABELS } from '#renderer/composables/labels/routes'
 import type { Column } from '#renderer/ui/data-table'
+import { labelIn, tr } from '#renderer/ui/i18n'
 import { useTimedQuery } from '../useTimedQuery'
+import { TRAFFIC_COLUMN_LABELS, routeTargetLabels } from './labels'
 
 const TONES = {
   serving: 'ok',
@@ -38,7 +40,6 @@ const TONES = {
 
 const props = defineProps<{ route: RouteStatus; atMs: number | null }>()
 defineEmits<{ remove: []; changed: [] }>()
-const { t } = useI18n()
 const [client, access, clusters, format] = [useConsole(), useAccess(), useClusters(), useFormat()]
 const [describe, formatMessage] = [useFailureFormatter(), useMessageFormatter()]
 
@@ -54,23 +55,23 @@ const subject = computed(() => {
   const { clusterId, service, group, to, split = {}, fallback, serveAs, callAs } = props.route
   const cluster = [clusterId && clusters.nameOf(clusterId), group].filter(Boolean).join('/')
   return [
-    service ?? t(`routes.leadsTo.${to}`, { cluster }),
-    ...Object.entries(split).map(([tag, percent]) =>
-      t('routes.tagShare', { tag, share: format.value.percent(percent / 100) }),
+    service ?? labelIn(routeTargetLabels(cluster), to),
+    ...Object.entries(split).map(
+      ([tag, percent]) => tr.context('routes')`${format.value.percent(percent / 100)} to ${tag}`,
     ),
-    ...(fallback ? [t('routes.hasFallback')] : []),
-    ...(serveAs ? [t('mesh.serves', { name: serveAs })] : []),
-    ...(callAs ? [t('mesh.callsAs', { name: callAs })] : []),
+    ...(fallback ? [tr`falls back to the primary`] : []),
+    ...(serveAs ? [tr`serves as ${serveAs}`] : []),
+    ...(callAs ? [tr`calls as ${callAs}`] : []),
   ].join(' · ')
 })
 
 const columns = computed((): Column<RouteTarget>[] => [
-  { id: 'name', text: t('routes.target') },
-  { id: 'address', text: t('routes.address'), width: '22%', minor: true },
-  { id: 'share', text: t('routes.share'), align: 'end', width: '12%', value: (row) => format.value.percent(row.share) },
-  ...(props.atMs === null ? ['connections', 'errors', 'latency'] : []).map((id) => ({
+  { id: 'name', text: tr`Target` },
+  { id: 'address', text: tr`Address`, width: '22%', minor: true },
+  { id: 'share', text: tr`Share`, align: 'end', width: '12%', value: (row) => format.value.percent(row.share) },
+  ...(props.atMs === null ? (['connections', 'errors', 'latency'] as const) : []).map((id) => ({
     id,
-    text: t(`routes.${id}`),
+    text: labelIn(TRAFFIC_COLUMN_LABELS, id),
     align: 'end' as const,
     width: '12%',
   })),
@@ -87,32 +88,26 @@ function latencyOf(traffic: Traffic | null): string {
   <li :aria-label="route.name">
     <div class="head">
       <b>{{ route.name }}</b>
-      <span class="mono">{{
-        route.host ? t('routes.onHost', { listen: route.listen, host: route.host }) : route.listen
-      }}</span>
+      <span class="mono">{{ route.host ? tr`${route.listen} on ${route.host}` : route.listen }}</span>
       <span class="faint">→ {{ subject }}</span>
       <DisabledBadge v-if="atMs === null && route.enabled === false" role="status" />
       <Badge v-else-if="atMs === null" role="status" :tone="TONES[route.state]">{{
-        t(`routes.states.${route.state}`)
+        labelIn(ROUTE_STATE_LABELS, route.state)
       }}</Badge>
-      <Badge v-if="shown?.isStale" tone="unknown">{{ t('routes.stale') }}</Badge>
+      <Badge v-if="shown?.isStale" tone="unknown">{{ tr`Stale` }}</Badge>
       <Badge
         v-if="atMs === null && needsConsole(route)"
         :tone="route.failover === 'authority-unheard' ? 'risk' : 'unknown'"
-        >{{ t('routes.needsConsole') }}</Badge
+        >{{ tr`Needs a console` }}</Badge
       >
       <DeclaredBadge v-if="route.isDeclared" />
       <span class="gap" />
       <small v-if="atMs === null && route.traffic" class="faint">{{
-        t('routes.totals', {
-          open: count(route.traffic.connections),
-          total: count(route.traffic.connectionsTotal),
-          errors: count(route.traffic.errors),
-        })
+        tr`Connections: ${count(route.traffic.connections)} open, ${count(route.traffic.connectionsTotal)} total. Errors: ${count(route.traffic.errors)}`
       }}</small>
       <template v-if="atMs === null && !route.isDeclared && access.canAll('admin')">
         <ResourceActions kind="route" :entry="route" @changed="$emit('changed')" />
-        <IconButton size="s" :label="`${t('routes.remove')}: ${route.name}`" @press="$emit('remove')"
+        <IconButton size="s" :label="`${tr`Remove`}: ${route.name}`" @press="$emit('remove')"
           ><Trash2 :size="14" aria-hidden="true"
         /></IconButton>
       </template>
@@ -127,11 +122,11 @@ function latencyOf(traffic: Traffic | null): string {
       :rows="shown.targets"
       :columns="columns"
       :row-key="(row) => `${row.address} ${shown?.targets.indexOf(row)}`"
-      :label="`${t('routes.target')}: ${route.name}`"
+      :label="`${tr`Target`}: ${route.name}`"
     >
       <template #cell-name="{ row }">
         {{ row.name }}
-        <Badge v-if="row.problem" tone="risk">{{ t('routes.unused', { reason: row.problem }) }}</Badge>
+        <Badge v-if="row.problem" tone="risk">{{ tr`Not used: ${row.problem}` }}</Badge>
       </template>
       <template #cell-address="{ row }"><span class="mono">{{ row.address }}</span></template>
       <template #cell-connections="{ row }">{{ count(row.traffic?.connections) }}</template>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Adds a route to a cluster or a service. */
 import { computed, reactive, ref, shallowRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { parseLagLimit, type DiscoveryName } from '#contract/discovery'
 import { isIdentity } from '#contract/mesh'
 import { isRouteName, parseListen, parseSplit, ROUTE_LIMITS, type Route } from '#contract/routes'
@@ -9,12 +8,14 @@ import { SERVICE_ROLES } from '#core/observe'
 import FormDialog from '#renderer/components/editing/FormDialog.vue'
 import PathInput from '#renderer/components/editing/PathInput.vue'
 import { useClusters, useConsole } from '#renderer/composables'
+import { ROUTE_ROLE_LABELS } from '#renderer/composables/labels/routes'
 import { Checkbox, Field, Select, TextInput } from '#renderer/ui'
+import { labelIn, tr } from '#renderer/ui/i18n'
+import { FORM_ROLE_LABELS, ROUTE_RULE_LABELS } from './labels'
 
 const MESH_ROLES = ['none', 'serve', 'call'] as const
 
 const emit = defineEmits<{ added: []; close: [] }>()
-const { t } = useI18n()
 const client = useConsole()
 const clusters = useClusters()
 
@@ -34,11 +35,11 @@ const mesh = reactive<{ role: (typeof MESH_ROLES)[number]; identity: string; cal
   identity: '',
   callee: '',
 })
-const meshRoles = computed(() => MESH_ROLES.map((value) => ({ value, text: t(`mesh.form.roles.${value}`) })))
+const meshRoles = computed(() => MESH_ROLES.map((value) => ({ value, text: labelIn(FORM_ROLE_LABELS, value) })))
 const isCalling = computed(() => mesh.role === 'call')
 const isService = computed(() => isCalling.value || subject.value?.clusterId === null)
 const subjects = computed(() => names.value.map((each) => ({ value: each.label, text: each.name })))
-const roles = computed(() => SERVICE_ROLES.map((value) => ({ value, text: t(`routes.roles.${value}`) })))
+const roles = computed(() => SERVICE_ROLES.map((value) => ({ value, text: labelIn(ROUTE_ROLE_LABELS, value) })))
 
 /** The fields that are shown and filled in. */
 const given = computed((): Partial<typeof texts> => {
@@ -66,7 +67,9 @@ const problems = computed(() => {
 })
 const errorOf = (field: keyof typeof problems.value): string | null =>
   wasSubmitted.value && problems.value[field]
-    ? t(field === 'callee' || field === 'identity' ? 'mesh.nameRule' : `routes.rules.${field}`)
+    ? field === 'callee' || field === 'identity'
+      ? tr`Use up to 63 letters, digits or dashes, with no dash at the start or end.`
+      : labelIn(ROUTE_RULE_LABELS, field)
     : null
 
 function send(signal: AbortSignal) {
@@ -99,51 +102,65 @@ function send(signal: AbortSignal) {
 <template>
   <FormDialog
     :width-px="600"
-    :title="t('routes.add')"
-    :action="t('routes.form.submit')"
+    :title="tr`Add a route`"
+    :action="tr`Add`"
     :send="send"
     @done="emit('added')"
     @close="emit('close')"
   >
     <div class="q-columns">
-      <Field v-if="isCalling" :label="t('mesh.form.callee')" :error="errorOf('callee')"
+      <Field v-if="isCalling" :label="tr`Identity to call`" :error="errorOf('callee')"
         ><TextInput v-model="mesh.callee" mono
       /></Field>
-      <Field v-else :label="t('routes.form.subject')" :error="errorOf('subject')"
+      <Field v-else :label="tr`Cluster or service`" :error="errorOf('subject')"
         ><Select v-model="label" :options="subjects"
       /></Field>
-      <Field v-if="!isService" :label="t('routes.form.to')"><Select v-model="to" :options="roles" /></Field>
+      <Field v-if="!isService" :label="tr`Routes to`"><Select v-model="to" :options="roles" /></Field>
     </div>
     <div class="q-columns">
-      <Field :label="t('routes.form.listen')" :error="errorOf('listen')"
+      <Field :label="tr`Listens on`" :error="errorOf('listen')"
         ><TextInput v-model="texts.listen" mono placeholder="127.0.0.1:6432"
       /></Field>
-      <Field :label="t('routes.form.name')" :error="errorOf('name')"><TextInput v-model="texts.name" mono /></Field>
+      <Field :label="tr`Name (optional)`" :error="errorOf('name')"><TextInput v-model="texts.name" mono /></Field>
     </div>
-    <Field v-if="isService && !isCalling" :label="t('routes.form.split')" :error="errorOf('split')"
+    <Field v-if="isService && !isCalling" :label="tr`Percent by tag (optional)`" :error="errorOf('split')"
       ><TextInput v-model="texts.split" mono placeholder="v2=5"
     /></Field>
-    <Field v-else-if="!isService && to !== 'primary'" :label="t('routes.form.maxLag')" :error="errorOf('maxLag')"
+    <Field v-else-if="!isService && to !== 'primary'" :label="tr`Lag limit (optional)`" :error="errorOf('maxLag')"
       ><TextInput v-model="texts.maxLag" mono placeholder="5s"
     /></Field>
-    <Checkbox v-if="!isService && to === 'replica'" v-model="switches.fallback" :label="t('routes.form.fallback')" />
-    <Field :label="t('routes.form.host')" :hint="t('routes.form.hostHint')"
+    <Checkbox
+      v-if="!isService && to === 'replica'"
+      v-model="switches.fallback"
+      :label="tr`Use the primary while no replica qualifies`"
+    />
+    <Field :label="tr`SSH host (optional)`" :hint="tr`Where HAProxy runs. Default: the console's machine.`"
       ><TextInput v-model="texts.host" mono
     /></Field>
-    <Field v-if="texts.host.trim() !== ''" :label="t('hosts.form.config')" :hint="t('hosts.form.configHint')"
+    <Field
+      v-if="texts.host.trim() !== ''"
+      :label="tr`Custom SSH configuration`"
+      :hint="tr`Same as ssh -F. The path is saved with the cluster.`"
       ><PathInput v-model="texts.sshConfig" :maxlength="1024"
     /></Field>
-    <Field v-if="subject?.needsGroup && !isCalling" :label="t('routes.form.group')" :hint="t('routes.form.groupHint')"
+    <Field
+      v-if="subject?.needsGroup && !isCalling"
+      :label="tr.context('routes')`Group`"
+      :hint="tr`The shard, queue or stream to route to, if the cluster has several groups.`"
       ><TextInput v-model="texts.group" mono
     /></Field>
     <div class="q-columns">
-      <Field :label="t('mesh.form.role')"><Select v-model="mesh.role" :options="meshRoles" /></Field>
-      <Field v-if="mesh.role !== 'none'" :label="t('mesh.form.identity')" :error="errorOf('identity')"
+      <Field :label="tr`Mesh`"><Select v-model="mesh.role" :options="meshRoles" /></Field>
+      <Field v-if="mesh.role !== 'none'" :label="tr`The route’s identity`" :error="errorOf('identity')"
         ><TextInput v-model="mesh.identity" mono
       /></Field>
     </div>
-    <Checkbox v-model="switches.http" :label="t('routes.form.http')" />
-    <Checkbox v-model="switches.check" :label="t('routes.form.check')" />
-    <Checkbox v-if="!isService && texts.host !== ''" v-model="switches.copyKey" :label="t('routes.form.copyKey')" />
+    <Checkbox v-model="switches.http" :label="tr`Balance HTTP requests instead of TCP connections`" />
+    <Checkbox v-model="switches.check" :label="tr`Let HAProxy check the members itself`" />
+    <Checkbox
+      v-if="!isService && texts.host !== ''"
+      v-model="switches.copyKey"
+      :label="tr`Copy the cluster's client key to that host, if the checks need one`"
+    />
   </FormDialog>
 </template>

@@ -1,17 +1,16 @@
 <script setup lang="ts">
 /** The routes, live or at a past moment, with adding and removing one. */
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { ROUTE_LIMITS } from '#contract/routes'
 import { useAccess, useConsole, useFailureFormatter, useToasts } from '#renderer/composables'
 import AddButton from '#renderer/components/editing/AddButton.vue'
 import { ConfirmDialog, FailureNotice, Panel } from '#renderer/ui'
+import { tr } from '#renderer/ui/i18n'
 import { useTimedQuery } from '../useTimedQuery'
 import RouteCard from './RouteCard.vue'
 import RouteForm from './RouteForm.vue'
 
 defineProps<{ atMs: number | null }>()
-const { t } = useI18n()
 const client = useConsole()
 const access = useAccess()
 const toasts = useToasts()
@@ -23,20 +22,25 @@ const removed = ref<string | null>(null)
 async function remove(name: string): Promise<void> {
   removed.value = null
   const result = await client.call('routes.remove', { name }, { timeoutMs: ROUTE_LIMITS.changeTimeoutMs })
-  const title = `${t('routes.remove')}: ${name}`
+  const title = `${tr`Remove`}: ${name}`
   if (!result.ok) toasts.fail(title, result.error)
-  else if (!result.value.isStopped) toasts.show(title, t('routes.notStopped'), 'warning')
+  else if (!result.value.isStopped)
+    toasts.show(title, tr`The route’s proxy could not be stopped yet. The console keeps trying.`, 'warning')
   await refresh()
 }
 </script>
 
 <template>
-  <Panel :heading="t('routes.title')" data-testid="routes">
+  <Panel :heading="tr`Routes`" data-testid="routes">
     <template v-if="access.canAll('admin') && atMs === null" #tools>
-      <AddButton v-slot="{ close }" :text="t('routes.add')"><RouteForm @added="refresh" @close="close" /></AddButton>
+      <AddButton v-slot="{ close }" :text="tr`Add a route`"><RouteForm @added="refresh" @close="close" /></AddButton>
     </template>
     <FailureNotice v-if="listed?.ok === false" :words="describe(listed.error)" />
-    <p v-if="routes?.length === 0" class="faint">{{ t('routes.about') }}</p>
+    <p v-if="routes?.length === 0" class="faint">
+      {{
+        tr`A route is a port that always forwards to the right member. Quorate runs HAProxy for it, which keeps running when the console stops.`
+      }}
+    </p>
     <ul v-else>
       <RouteCard
         v-for="route of routes"
@@ -50,9 +54,9 @@ async function remove(name: string): Promise<void> {
     <ConfirmDialog
       v-if="removed !== null"
       open
-      :title="t('routes.removeTitle', { name: removed })"
-      :description="t('routes.removeText')"
-      :confirm="t('routes.remove')"
+      :title="tr`Remove the route ${removed}?`"
+      :description="tr`The route’s proxy will stop, and all connections through it will be closed.`"
+      :confirm="tr`Remove`"
       @confirm="remove(removed)"
       @update:open="removed = null"
     />

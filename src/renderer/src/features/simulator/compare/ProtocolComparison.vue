@@ -4,10 +4,10 @@
  * run.
  */
 import { computed, onMounted, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { Dices } from 'lucide-vue-next'
 import { PROTOCOL_NAMES } from '#managed/core/protocols'
 import { BANDS, COMPARED_MS } from '#managed/sim'
+import { PROTOCOL_LABELS } from '#renderer/composables/labels/managed'
 import {
   Button,
   Checkbox,
@@ -22,12 +22,19 @@ import {
   Switch,
 } from '#renderer/ui'
 import { SEED_MAX } from '#renderer/composables/simulation/choices'
+import { labelIn, locale, tr } from '#renderer/ui/i18n'
 import { useSimulator } from '../useSimulator'
+import {
+  COMPARE_BAND_LABELS,
+  COMPARE_COLUMN_LABELS,
+  COMPARE_NEED_LABELS,
+  COMPARE_UNIT_LABELS,
+  COMPARE_UNMET_LABELS,
+} from './labels'
 import { STEADY_STATE_MS, COLUMNS, letterOf, REQUIREMENTS, pausedMs, type Column, type Requirement } from './metrics'
 import RateStrip from './RateStrip.vue'
 import { LOADS, useComparison } from './useComparison'
 
-const { t, locale } = useI18n()
 const comparison = useComparison()
 const simulator = useSimulator()
 const REQUIREMENT_NAMES = Object.keys(REQUIREMENTS) as Requirement[]
@@ -35,14 +42,14 @@ const number = (value: number | null, digits: number): string =>
   value?.toLocaleString(locale.value, {
     minimumFractionDigits: value === 0 ? 0 : digits,
     maximumFractionDigits: digits,
-  }) ?? t('compare.unknown')
+  }) ?? tr`unknown`
 
 const rows = computed(() =>
   PROTOCOL_NAMES.map((protocol) => {
     const run = comparison.runs.find(({ plan }) => plan.protocol === protocol)
     return {
       protocol,
-      name: t(`simulator.protocols.${protocol}`),
+      name: labelIn(PROTOCOL_LABELS, protocol),
       run,
       unmet: run && REQUIREMENT_NAMES.find((need) => comparison.needs[need] && !REQUIREMENTS[need](run.plan)),
     }
@@ -71,18 +78,18 @@ const findings = computed(() =>
     const all = measured.value
       .map(({ name, figures }) => ({ name, ms: pausedMs(figures, band), lost: figures.lost }))
       .sort((a, b) => b.ms - a.ms)
-    const parts = {
-      paused: all
-        .filter(({ ms }) => ms > 0)
-        .map(({ name, ms }) => t('compare.pause', { name, seconds: number(ms / 1_000, 1) })),
-      wentOn: all.filter(({ ms }) => ms === 0).map(({ name }) => name),
-      lostBy:
-        band.name === 'lost' ? all.filter(({ lost }) => lost > 0).map(({ name, lost }) => `${name} (${lost})`) : [],
-    }
+    const paused = all.filter(({ ms }) => ms > 0).map(({ name, ms }) => tr`${number(ms / 1_000, 1)} s in ${name}`)
+    const wentOn = all.filter(({ ms }) => ms === 0).map(({ name }) => name)
+    const lostBy =
+      band.name === 'lost' ? all.filter(({ lost }) => lost > 0).map(({ name, lost }) => `${name} (${lost})`) : []
     return {
       name: band.name,
-      text: Object.entries(parts)
-        .flatMap(([key, items]) => (items.length > 0 ? t(`compare.${key}`, { list: list(items) }) : []))
+      text: [
+        paused.length > 0 && tr`Writes paused for ${list(paused)}.`,
+        wentOn.length > 0 && tr`${list(wentOn)} kept accepting writes.`,
+        lostBy.length > 0 && tr`Acknowledged writes were lost in ${list(lostBy)}.`,
+      ]
+        .filter(Boolean)
         .join(' '),
     }
   }),
@@ -91,9 +98,9 @@ const findings = computed(() =>
 const asTable = (): string =>
   [
     [
-      t('compare.kind'),
-      t('simulator.setup.seed'),
-      ...COLUMNS.map(({ name }) => `${t(`compare.columns.${name}`)} (${t(`compare.units.${name}`)})`),
+      tr`Type`,
+      tr`Seed`,
+      ...COLUMNS.map(({ name }) => `${labelIn(COMPARE_COLUMN_LABELS, name)} (${labelIn(COMPARE_UNIT_LABELS, name)})`),
     ],
     ...measured.value.map(({ name, seed, figures }) => [
       name,
@@ -113,50 +120,52 @@ watch(comparison.choices, () => comparison.run())
 <template>
   <div class="compare">
     <div class="choices">
-      <Field :label="t('simulator.setup.nodes')"
+      <Field :label="tr`Nodes`"
         ><Select
           v-model="comparison.choices.tolerates"
           :options="
-            ([1, 2] as const).map((value) => ({
+            ([1, 2] as const).map((value) => ({ value, text: tr`${2 * value + 1} (PBFT needs ${3 * value + 1})` }))
+          "
+      /></Field>
+      <Field :label="tr`Load`"
+        ><Select
+          v-model="comparison.choices.load"
+          :options="
+            LOADS.map((load, value) => ({
               value,
-              text: t('compare.size', { n: 2 * value + 1, more: 3 * value + 1 }),
+              text: tr`${load.writers} writing, ${load.readers} reading, ${load.valueBytes} B`,
             }))
           "
       /></Field>
-      <Field :label="t('compare.load')"
-        ><Select
-          v-model="comparison.choices.load"
-          :options="LOADS.map((load, value) => ({ value, text: t('compare.loadOf', { ...load }) }))"
-      /></Field>
-      <Field :label="t('simulator.setup.seed')"
-        ><NumberInput v-model="comparison.choices.seed" :min="1" :max="SEED_MAX"
-      /></Field>
-      <IconButton
-        :label="t('simulator.setup.draw')"
-        @press="comparison.choices.seed = Math.ceil(Math.random() * SEED_MAX)"
+      <Field :label="tr`Seed`"><NumberInput v-model="comparison.choices.seed" :min="1" :max="SEED_MAX" /></Field>
+      <IconButton :label="tr`New random seed`" @press="comparison.choices.seed = Math.ceil(Math.random() * SEED_MAX)"
         ><Dices :size="16"
       /></IconButton>
       <Checkbox
-        :label="t('compare.withFaults')"
+        :label="tr`Four faults in sequence`"
         :model-value="comparison.choices.hasFaults"
         @update:model-value="comparison.choices.hasFaults = $event === true"
       />
       <span class="q-grow" />
-      <CopyButton :text="asTable" :label="t('compare.copy')" />
+      <CopyButton :text="asTable" :label="tr`Copy as a table`" />
       <Button size="s" variant="primary" @press="comparison.isRunning ? comparison.stop() : comparison.run()">{{
-        t(comparison.isRunning ? 'compare.stop' : 'compare.again')
+        comparison.isRunning ? tr`Stop` : tr.context('compare')`Run again`
       }}</Button>
     </div>
     <Notice v-if="comparison.failure" severity="critical">{{
-      t('simulator.broke', { message: comparison.failure })
+      tr`The simulator stopped: ${comparison.failure}`
     }}</Notice>
-    <Panel :heading="t('compare.heading')" :note="t('compare.note')" flush>
+    <Panel
+      :heading="tr`The same load and the same faults`"
+      :note="tr`Each value opens its run. The best that meets your requirements is underlined.`"
+      flush
+    >
       <table :aria-busy="comparison.isRunning">
         <thead>
           <tr>
-            <th scope="col" class="kind">{{ t('compare.kind') }}</th>
+            <th scope="col" class="kind">{{ tr`Type` }}</th>
             <th scope="col" class="strip">
-              {{ t('compare.strip', { seconds: COMPARED_MS / 1_000 }) }}
+              {{ tr`Writes over ${COMPARED_MS / 1_000} s` }}
               <small aria-hidden="true"
                 ><b
                   v-for="(band, i) of comparison.choices.hasFaults ? BANDS : []"
@@ -168,7 +177,7 @@ watch(comparison.choices, () => comparison.run())
               >
             </th>
             <th v-for="{ name } of COLUMNS" :key="name" scope="col">
-              {{ t(`compare.columns.${name}`) }}<small>{{ t(`compare.units.${name}`) }}</small>
+              {{ labelIn(COMPARE_COLUMN_LABELS, name) }}<small>{{ labelIn(COMPARE_UNIT_LABELS, name) }}</small>
             </th>
           </tr>
         </thead>
@@ -177,9 +186,7 @@ watch(comparison.choices, () => comparison.run())
             <th scope="row" class="kind">
               {{ name
               }}<small v-if="run">{{
-                unmet
-                  ? t(`compare.unmet.${unmet}`)
-                  : t('compare.ranWith', { nodes: run.plan.nodes, seed: run.plan.seed })
+                unmet ? labelIn(COMPARE_UNMET_LABELS, unmet) : tr`${run.plan.nodes} members, seed ${run.plan.seed}`
               }}</small>
             </th>
             <template v-if="run?.figures">
@@ -189,7 +196,7 @@ watch(comparison.choices, () => comparison.run())
                   type="button"
                   class="figure"
                   :class="markOf(column, column.value(run.figures))"
-                  :title="t('compare.open', { name, seed: run.plan.seed })"
+                  :title="tr`Open the run of ${name} with seed ${run.plan.seed}`"
                   @click="simulator.openAt(run.plan, column.atMs?.(run.figures) ?? STEADY_STATE_MS)"
                 >
                   {{ number(column.value(run.figures), column.digits) }}
@@ -199,29 +206,35 @@ watch(comparison.choices, () => comparison.run())
             </template>
             <td v-else :colspan="COLUMNS.length + 1" class="faint open">
               <Button v-if="run" size="s" @press="simulator.openAt(run.plan, COMPARED_MS)">{{
-                t('compare.broken')
+                tr`An invariant was violated: open the run`
               }}</Button>
               <Progress v-else-if="comparison.isRunning && at === comparison.runs.length" :label="name" />
-              <template v-else>{{ t(comparison.isRunning ? 'compare.waits' : 'compare.notRun') }}</template>
+              <template v-else>{{
+                comparison.isRunning ? tr`This run is queued.` : tr`This run was not executed.`
+              }}</template>
             </td>
           </tr>
         </tbody>
       </table>
     </Panel>
     <div class="below">
-      <Panel :heading="t('compare.needsHeading')">
+      <Panel :heading="tr`Your requirements`">
         <label v-for="need of REQUIREMENT_NAMES" :key="need" class="line"
-          ><Switch v-model="comparison.needs[need]" :label="t(`compare.needs.${need}`)" />{{
-            t(`compare.needs.${need}`)
+          ><Switch v-model="comparison.needs[need]" :label="labelIn(COMPARE_NEED_LABELS, need)" />{{
+            labelIn(COMPARE_NEED_LABELS, need)
           }}</label
         >
       </Panel>
-      <Panel :heading="t('compare.findings')">
+      <Panel :heading="tr.context('compare')`Findings`">
         <p v-for="({ name, text }, i) of comparison.choices.hasFaults ? findings : []" :key="name" class="line">
           <b class="letter">{{ letterOf(i) }}</b
-          ><span><strong>{{ t(`compare.bands.${name}`) }}</strong> {{ text }}</span>
+          ><span><strong>{{ labelIn(COMPARE_BAND_LABELS, name) }}</strong> {{ text }}</span>
         </p>
-        <p class="faint">{{ t('compare.method') }}</p>
+        <p class="faint">
+          {{
+            tr`A message takes about 5 ms, a flush 4 ms, and computation no time. Each read requests the last acknowledged write. Bytes are counted until the first fault. In leaderless protocols, faults target n1.`
+          }}
+        </p>
       </Panel>
     </div>
   </div>

@@ -1,16 +1,15 @@
 <script setup lang="ts">
 /** The metrics that the detector sees, with a line for each member. After the guess, its list of what changed first. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { present } from '#core/base'
 import { describeMetricAnomaly, formatSignal } from '#core/foresight'
 import { listedChanges } from '#managed/theory/anomalies/checks'
 import { MEMBER_IDS } from '#managed/theory/anomalies/hidden-fault'
 import { useMessageFormatter } from '#renderer/composables'
+import { tr } from '#renderer/ui/i18n'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
-const { t } = useI18n()
 const formatMessage = useMessageFormatter()
 const SIGNALS = ['load', 'flush', 'link-loss', 'silence'] as const
 const SIZE = { width: 300, height: 70 }
@@ -67,7 +66,7 @@ const changes = computed(() =>
       </svg>
     </figure>
     <section v-if="nowMs > 0">
-      <b>{{ t('incidents.changedFirst') }}</b>
+      <b>{{ tr`What changed first` }}</b>
       <p v-for="{ second, text } of changes" :key="text">
         <span class="faint tabular">{{ second }} s</span> {{ text }}
       </p>

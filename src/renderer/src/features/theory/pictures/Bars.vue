@@ -1,13 +1,12 @@
 <script setup lang="ts">
 /** Draws values as bars on one scale. `limit` draws a line across them. */
-import { useI18n } from 'vue-i18n'
+import { locale } from '#renderer/ui/i18n'
 
 defineProps<{
   bars: readonly { name: string; value: number; text?: string; tone?: 'accent' | 'lost' }[]
   most: number
   limit?: number
 }>()
-const { locale } = useI18n()
 </script>
 
 <template>

@@ -3,11 +3,12 @@
 import { computed } from 'vue'
 import { present } from '#core/base'
 import { CRASH_AT_MS, STEP_MS } from '#managed/theory/serverless/burst'
-import { useTheoryMessages } from '../useTheoryMessages'
+import { labelIn, tr } from '#renderer/ui/i18n'
+import { formatFigure } from '../figure'
+import { pictureBurstLabels } from './labels'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
-const { localize } = useTheoryMessages()
 const [WIDTH, HEIGHT] = [660, 84]
 const record = computed(() => present(props.side.burst, 'the side is a burst'))
 const isShown = computed(() => props.nowMs > 0)
@@ -20,15 +21,13 @@ const charts = computed(() =>
     return {
       name,
       baseline,
-      title: localize(`pictures.burst.${name}`, { n: most }),
+      title: labelIn(pictureBurstLabels(formatFigure(most)), name),
       path: `M0 ${baseline}${steps.join('')}V${baseline}z`,
     }
   }),
 )
-const bill = computed(() => localize('pictures.burst.bill', { n: record.value.billedMs / 1_000 }))
-const end = computed(() =>
-  localize('pictures.burst.seconds', { n: Math.round((record.value.samples.length * STEP_MS) / 1_000) }),
-)
+const bill = computed(() => tr`Bill: ${formatFigure(record.value.billedMs / 1_000)} instance seconds`)
+const end = computed(() => tr`${formatFigure(Math.round((record.value.samples.length * STEP_MS) / 1_000))} s`)
 </script>
 
 <template>
@@ -41,7 +40,7 @@ const end = computed(() =>
       </g>
       <template v-if="isShown">
         <line class="crash" :x1="xOf(CRASH_AT_MS)" :x2="xOf(CRASH_AT_MS)" y1="22" y2="230" />
-        <text :x="xOf(CRASH_AT_MS)" y="16" text-anchor="middle">{{ localize('pictures.burst.crash') }}</text>
+        <text :x="xOf(CRASH_AT_MS)" y="16" text-anchor="middle">{{ tr`crash` }}</text>
         <text :x="WIDTH / 2" y="252" text-anchor="middle">{{ bill }}</text>
       </template>
       <text y="252">0</text>

@@ -2,11 +2,10 @@
 /** The requests that the clients of a sharded run have sent so far, and their responses. */
 import { computed } from 'vue'
 import type { ShardRecording } from '#managed/theory/shards/types'
-import { useTheoryMessages } from '../useTheoryMessages'
+import { tr, translate } from '#renderer/ui/i18n'
 
 const props = defineProps<{ film: ShardRecording; nowMs: number }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
-const { localize } = useTheoryMessages()
 const sentRequests = computed(() =>
   props.film.requests.filter(({ askedAtMs }) => askedAtMs <= props.nowMs).sort((one, other) => one.at - other.at),
 )
@@ -14,14 +13,14 @@ const sentRequests = computed(() =>
 
 <template>
   <div class="answers">
-    <h3 v-if="sentRequests.length > 0" class="faint">{{ localize('requests') }}</h3>
+    <h3 v-if="sentRequests.length > 0" class="faint">{{ tr`Client requests` }}</h3>
     <ol>
       <li v-for="{ at, label, answer, askedAtMs, answeredAtMs } of sentRequests" :key="at">
-        <button type="button" class="tabular" :title="localize('goThere')" @click="emit('seek', askedAtMs)">
-          {{ localize('seconds', { n: (askedAtMs / 1_000).toFixed(1) }) }}
+        <button type="button" class="tabular" :title="tr`Show this moment`" @click="emit('seek', askedAtMs)">
+          {{ tr`${(askedAtMs / 1_000).toFixed(1)} s` }}
         </button>
-        <span>{{ localize(label) }}</span>
-        <b>{{ answeredAtMs <= nowMs ? localize(answer) : '…' }}</b>
+        <span>{{ translate(label) }}</span>
+        <b>{{ answeredAtMs <= nowMs ? translate(answer) : '…' }}</b>
       </li>
     </ol>
   </div>

@@ -6,14 +6,15 @@
 import { computed } from 'vue'
 import type { GroupSpan } from '#managed/theory/shards/types'
 import InDoubtDrawing from '#renderer/components/shards/InDoubtDrawing.vue'
-import { useTheoryMessages } from '../useTheoryMessages'
+import { labelIn, tr, translate } from '#renderer/ui/i18n'
+import { formatFigure } from '../figure'
 import ClientResponses from './ClientResponses.vue'
+import { PICTURE_COMMIT_LABELS } from './labels'
 import type { PictureProps } from './props'
 import { useShardPlayback } from './useShardPlayback'
 
 const props = defineProps<PictureProps>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
-const { localize } = useTheoryMessages()
 /** A shorter lock has no room for its label. */
 const LABELLED_MS_MIN = 2_500
 const { whole, frame, frames, latest } = useShardPlayback(props)
@@ -50,24 +51,24 @@ const doubt = computed(
   <div class="commit-picture">
     <div class="lanes">
       <template v-for="{ id, locks, outages } of lanes" :key="id">
-        <b>{{ localize('pictures.commit.group', { n: id }) }}</b>
+        <b>{{ tr.context('theory')`Group ${formatFigure(id)}` }}</b>
         <div class="lane">
           <span v-for="{ kind, fromMs, style } of outages" :key="`out ${fromMs}`" class="outage" :style="style">{{
-            localize(`pictures.commit.${kind}`)
+            labelIn(PICTURE_COMMIT_LABELS, kind)
           }}</span>
           <span v-for="{ fromMs, forMs, isOver, outcome, style } of locks" :key="fromMs" class="lock" :style="style">
-            {{ forMs >= LABELLED_MS_MIN ? localize('pictures.commit.locked') : ''
-            }}<em v-if="isOver && outcome" :class="outcome">{{ localize(`pictures.commit.${outcome}`) }}</em>
+            {{ forMs >= LABELLED_MS_MIN ? tr`locked` : ''
+            }}<em v-if="isOver && outcome" :class="outcome">{{ labelIn(PICTURE_COMMIT_LABELS, outcome) }}</em>
           </span>
           <i :style="{ left: share(shownMs) }" />
         </div>
       </template>
-      <p class="faint">{{ latest ? localize(latest.text) : '' }}</p>
+      <p class="faint">{{ latest ? translate(latest.text) : '' }}</p>
     </div>
     <figure>
       <template v-if="doubt?.inDoubt">
         <figcaption class="faint">
-          {{ localize('pictures.commit.doubt', { n: (doubt.atMs / 1_000).toFixed(1) }) }}
+          {{ tr`The transaction in doubt, as the console saw it at ${(doubt.atMs / 1_000).toFixed(1)} s` }}
         </figcaption>
         <InDoubtDrawing :transaction="doubt.inDoubt" />
       </template>

@@ -2,11 +2,11 @@
 /** Draws each message as a bar: its send time and its latency, against the bound Δ. */
 import { computed, useTemplateRef } from 'vue'
 import { useElementSize } from '#renderer/ui/drawing/element-size'
-import { useTheoryMessages } from '../useTheoryMessages'
+import { tr } from '#renderer/ui/i18n'
+import { formatFigure } from '../figure'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
-const { localize } = useTheoryMessages()
 const [LEFT_PX, RIGHT_PX, TOP_PX, BOTTOM_PX] = [64, 20, 12, 22]
 const elementSize = useElementSize(useTemplateRef<SVGSVGElement>('root'))
 const deltaMs = computed(() => Number(props.settings['deltaMs']))
@@ -37,7 +37,9 @@ const counts = computed(() => ({
 
 <template>
   <figure>
-    <figcaption class="faint">{{ localize('pictures.delays.caption', counts) }}</figcaption>
+    <figcaption class="faint">
+      {{ tr`How long each message took. ${counts.over} of ${counts.all} so far took longer than Δ.` }}
+    </figcaption>
     <svg ref="root" aria-hidden="true">
       <path
         v-for="kind of ['later', 'within', 'over'] as const"
@@ -52,10 +54,10 @@ const counts = computed(() => ({
       />
       <path class="bound" :d="`M${LEFT_PX} ${y(deltaMs)}H${x(endMs)}`" />
       <text v-for="ms of [0, deltaMs, topMs]" :key="ms" :x="LEFT_PX - 6" :y="y(ms) + 4" text-anchor="end">
-        {{ ms === deltaMs ? `Δ = ${ms}` : localize('milliseconds', { n: Math.round(ms) }) }}
+        {{ ms === deltaMs ? `Δ = ${ms}` : tr`${formatFigure(Math.round(ms))} ms` }}
       </text>
       <text v-for="atMs of [0, endMs / 2, endMs]" :key="`at ${atMs}`" :x="x(atMs)" :y="y(0) + 16" text-anchor="middle">
-        {{ localize('seconds', { n: atMs / 1_000 }) }}
+        {{ tr`${formatFigure(atMs / 1_000)} s` }}
       </text>
     </svg>
   </figure>

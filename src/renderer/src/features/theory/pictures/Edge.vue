@@ -4,12 +4,13 @@ import { computed } from 'vue'
 import { present } from '#core/base'
 import { SENT_SHARE_MAX } from '#managed/theory/edge/checks'
 import { DURATION_SECONDS, type Span } from '#managed/theory/edge/site'
-import { useTheoryMessages } from '../useTheoryMessages'
+import { labelIn, tr } from '#renderer/ui/i18n'
+import { formatFigure } from '../figure'
 import Bars from './Bars.vue'
+import { PICTURE_EDGE_LABELS } from './labels'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
-const { localize } = useTheoryMessages()
 const TICK_MINUTES = [0, 10, 20, 30]
 type Part = Span & { readonly text: string; readonly tone: 'ok' | 'accent' | 'lost' }
 const part = (fromSecond: number, toSecond: number, text: string, tone: Part['tone']): readonly Part[] =>
@@ -22,17 +23,17 @@ const rows = computed(() => {
   const whole = part(0, DURATION_SECONDS, '', 'ok')
   const history = [
     ...whole,
-    ...part(gaps.at(-1)?.toSecond ?? cut.fromSecond, cut.toSecond, localize('pictures.edge.late'), 'accent'),
-    ...gaps.flatMap(({ fromSecond, toSecond }) => part(fromSecond, toSecond, localize('pictures.edge.gap'), 'lost')),
+    ...part(gaps.at(-1)?.toSecond ?? cut.fromSecond, cut.toSecond, tr`forwarded later`, 'accent'),
+    ...gaps.flatMap(({ fromSecond, toSecond }) => part(fromSecond, toSecond, tr`gap`, 'lost')),
   ]
-  const alert = part(alertedAtSecond ?? DURATION_SECONDS, DURATION_SECONDS, localize('pictures.edge.firing'), 'accent')
+  const alert = part(alertedAtSecond ?? DURATION_SECONDS, DURATION_SECONDS, tr`fired`, 'accent')
   return {
     leader: [
       ...part(0, failedAtSecond, samples[0]?.leader ?? '', 'ok'),
       ...part(failedAtSecond, electedAtSecond, '', 'lost'),
       ...part(electedAtSecond, DURATION_SECONDS, samples.at(-1)?.leader ?? '', 'ok'),
     ],
-    link: [...whole, ...part(cut.fromSecond, cut.toSecond, localize('pictures.edge.cut'), 'lost')],
+    link: [...whole, ...part(cut.fromSecond, cut.toSecond, tr.context('theory')`cut`, 'lost')],
     alert: isShown.value ? alert : [],
     history: isShown.value ? history : [],
   }
@@ -44,7 +45,7 @@ const percent = (seconds: number): string => `${(100 * seconds) / DURATION_SECON
   <div class="edge">
     <dl class="rows">
       <template v-for="(parts, name) of rows" :key="name">
-        <dt>{{ localize(`pictures.edge.${name}`) }}</dt>
+        <dt>{{ labelIn(PICTURE_EDGE_LABELS, name) }}</dt>
         <dd class="track">
           <span
             v-for="({ fromSecond, toSecond, text, tone }, at) of parts"
@@ -56,14 +57,14 @@ const percent = (seconds: number): string => `${(100 * seconds) / DURATION_SECON
         </dd>
       </template>
       <dd class="axis tabular" aria-hidden="true">
-        <small v-for="n of TICK_MINUTES" :key="n">{{ localize('pictures.edge.minutes', { n }) }}</small>
+        <small v-for="n of TICK_MINUTES" :key="n">{{ tr`${formatFigure(n)} min` }}</small>
       </dd>
     </dl>
     <Bars
       v-if="isShown"
       :bars="[
-        { name: localize('pictures.edge.raw'), value: record.rawBytes },
-        { name: localize('pictures.edge.sent'), value: record.sentBytes, tone: 'accent' },
+        { name: tr`Bytes sampled`, value: record.rawBytes },
+        { name: tr`Bytes sent`, value: record.sentBytes, tone: 'accent' },
       ]"
       :most="Math.max(record.rawBytes, record.sentBytes)"
       :limit="SENT_SHARE_MAX * record.rawBytes"

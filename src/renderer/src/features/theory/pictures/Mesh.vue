@@ -3,36 +3,32 @@
 import { computed } from 'vue'
 import { present } from '#core/base'
 import { DURATION_MS } from '#managed/theory/mesh/traffic'
-import { useTheoryMessages } from '../useTheoryMessages'
+import { tr } from '#renderer/ui/i18n'
+import { formatFigure } from '../figure'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
-const { localize } = useTheoryMessages()
 const PROXY = { x: 360, y: 130 }
 const BOX = { width: 104, height: 34 }
 const isShown = computed(() => props.nowMs > 0)
 const ends = computed(() => {
   const { calls, served } = present(props.side.mesh, 'the side is a mesh')
   const end = (name: string, x: number, y: number, count: number, tone: 'ok' | 'lost', failed = 0) => {
-    const rate = localize('pictures.mesh.rate', { n: Math.round((1_000 * count) / DURATION_MS) })
+    const rate = tr.context('theory')`${formatFigure(Math.round((1_000 * count) / DURATION_MS))}/s`
     const isRefused = count === 0 && x < PROXY.x
-    const text = isRefused
-      ? localize('pictures.mesh.refused')
-      : failed > 0
-        ? localize('pictures.mesh.failed', { rate, n: failed })
-        : rate
+    const text = isRefused ? tr`refused` : failed > 0 ? tr`${rate}, ${formatFigure(failed)} failed` : rate
     const middle = { x: (x + PROXY.x) / 2, y: (y + PROXY.y) / 2 }
     return { name, x, y, middle, text, isRefused, tone: isRefused ? 'refused' : failed > 0 ? 'lost' : tone }
   }
   return [
     end('shop', 60, 30, calls.shop.served, 'ok', calls.shop.refused),
     end('blog', 60, 130, calls.blog.served, 'lost'),
-    end(localize('pictures.mesh.intruder'), 60, 230, calls.intruder.served, 'lost'),
+    end(tr`intruder`, 60, 230, calls.intruder.served, 'lost'),
     end('web v1', 600, 70, served.v1, 'ok'),
     end('web v2', 600, 190, served.v2, 'ok'),
   ]
 })
-const boxes = computed(() => [...ends.value, { name: localize('pictures.mesh.proxy'), ...PROXY }])
+const boxes = computed(() => [...ends.value, { name: tr`web’s proxy`, ...PROXY }])
 const description = computed(() => ends.value.map(({ name, text }) => (isShown.value ? `${name}: ${text}` : name)))
 </script>
 

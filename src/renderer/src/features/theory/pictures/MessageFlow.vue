@@ -4,18 +4,15 @@
  * type.
  */
 import { computed, useTemplateRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { kindText } from '#renderer/composables/drawing/drawing'
 import { formatVirtualTime } from '#renderer/composables/simulation/event-messages'
 import { useElementSize } from '#renderer/ui/drawing/element-size'
+import { tr } from '#renderer/ui/i18n'
 import { valueText, verbOf } from '../model'
-import { useTheoryMessages } from '../useTheoryMessages'
 import type { PictureProps } from './props'
 import { messageFlowOf } from './message-flow'
 
 const props = defineProps<PictureProps>()
-const { t } = useI18n()
-const { localize } = useTheoryMessages()
 const [LEFT_PX, RIGHT_PX, HUES] = [44, 12, 7]
 const elementSize = useElementSize(useTemplateRef<SVGSVGElement>('root'))
 const operation = computed(() => {
@@ -42,12 +39,7 @@ const hueOf = (of: string): string =>
   <figure>
     <figcaption v-if="operation && flow" class="faint">
       {{
-        localize('pictures.messageFlow.caption', {
-          client: String(operation.process),
-          request: `${verbOf(operation)} ${valueText(operation.key)}`,
-          from: formatVirtualTime(flow.fromMs),
-          until: formatVirtualTime(flow.untilMs),
-        })
+        tr`The messages that carry ${String(operation.process)}’s “${`${verbOf(operation)} ${valueText(operation.key)}`}”, from ${formatVirtualTime(flow.fromMs)} to ${formatVirtualTime(flow.untilMs)}`
       }}
     </figcaption>
     <svg ref="root" aria-hidden="true">
@@ -67,7 +59,7 @@ const hueOf = (of: string): string =>
     </svg>
     <ol>
       <li v-for="{ kind, count } of flow?.kinds" :key="kind">
-        <i :style="{ background: hueOf(kind) }" />{{ kindText(kind, t) }} × {{ count }}
+        <i :style="{ background: hueOf(kind) }" />{{ kindText(kind) }} × {{ count }}
       </li>
     </ol>
   </figure>

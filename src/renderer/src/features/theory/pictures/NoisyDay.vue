@@ -3,11 +3,11 @@
 import { computed } from 'vue'
 import { present } from '#core/base'
 import { TIMEOUT_BOUNDS_MS } from '#core/foresight'
-import { useTheoryMessages } from '../useTheoryMessages'
+import { tr } from '#renderer/ui/i18n'
+import { formatFigure } from '../figure'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
-const { localize } = useTheoryMessages()
 const [LEFT, WIDTH, BASELINE, HEIGHT] = [40, 600, 230, 190]
 const periods = computed(() => (props.nowMs > 0 ? present(props.side.noisyDay, 'the side is a noisy day').periods : []))
 const step = computed(() => WIDTH / periods.value.length)
@@ -15,8 +15,9 @@ const yOf = (ms: number): number => BASELINE - (HEIGHT * ms) / TIMEOUT_BOUNDS_MS
 const timeoutLine = computed(() =>
   periods.value.map(({ timeoutMs }, index) => `${LEFT + (index + 1) * step.value},${yOf(timeoutMs)}`).join(' '),
 )
-const legend = computed(() =>
-  localize('pictures.noisyDay.legend', { n: periods.value.reduce((sum, { suspicions }) => sum + suspicions, 0) }),
+const legend = computed(
+  () =>
+    tr`Line: timeout. Bars: slowest response. False suspicions: ${formatFigure(periods.value.reduce((sum, { suspicions }) => sum + suspicions, 0))}`,
 )
 </script>
 
@@ -25,7 +26,7 @@ const legend = computed(() =>
     <svg viewBox="0 0 660 260" role="img" :aria-label="legend">
       <text :x="LEFT" y="18">{{ legend }}</text>
       <text v-for="n of [0, 1, 2]" :key="n" :x="LEFT - 6" :y="yOf(n * 1_000) + 4" text-anchor="end">
-        {{ localize('pictures.noisyDay.seconds', { n }) }}
+        {{ tr`${formatFigure(n)} s` }}
       </text>
       <rect
         v-for="({ slowestMs, suspicions }, index) of periods"

@@ -13,13 +13,14 @@ import {
   isWrong,
   keyStatistics,
 } from '#managed/theory/quantum/statistics'
-import { useTheoryMessages } from '../useTheoryMessages'
+import { labelIn, tr } from '#renderer/ui/i18n'
+import { formatFigure } from '../figure'
 import Bars from './Bars.vue'
 import Handshakes from './Handshakes.vue'
+import { PICTURE_QUANTUM_LABELS } from './labels'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
-const { localize } = useTheoryMessages()
 const PHOTONS_SHOWN = 14
 /** The maximum of the error rate bar. */
 const ERROR_SCALE = 0.3
@@ -36,21 +37,21 @@ const errors = computed(() => keyStatistics(record.value.photons).errorRate)
 const elections = computed(() => {
   const { wins, none, several } = electionStatistics(record.value.elections)
   const failed = [
-    { name: localize('pictures.quantum.none'), value: none, tone: 'lost' as const },
-    { name: localize('pictures.quantum.several'), value: several, tone: 'lost' as const },
+    { name: tr`nobody`, value: none, tone: 'lost' as const },
+    { name: tr`several`, value: several, tone: 'lost' as const },
   ]
   return [...wins.map((value, at) => ({ name: `n${at + 1}`, value, tone: 'accent' as const })), ...failed]
 })
 const fidelity = (way: 'teleported' | 'copied') => {
   const value = record.value.relay[way] / record.value.relay.qubits
-  return { name: localize(`pictures.quantum.${way}`), value, text: value.toFixed(3) }
+  return { name: labelIn(PICTURE_QUANTUM_LABELS, way), value, text: value.toFixed(3) }
 }
 </script>
 
 <template>
   <div class="quantum">
     <section>
-      <h3>{{ localize('pictures.quantum.keys', { n: record.photons.length }) }}</h3>
+      <h3>{{ tr`Keys: the first few of ${formatFigure(record.photons.length)} photons` }}</h3>
       <table>
         <tbody>
           <tr v-for="(name, who) of PEOPLE" :key="who">
@@ -70,7 +71,7 @@ const fidelity = (way: 'teleported' | 'copied') => {
             </td>
           </tr>
           <tr>
-            <th scope="row">{{ localize('pictures.quantum.kept') }}</th>
+            <th scope="row">{{ tr`Kept bits` }}</th>
             <td v-for="(photon, at) of photons" :key="at" :class="outcomeOf(photon)">
               {{ { right: '✓', wrong: '✗' }[outcomeOf(photon)] }}
             </td>
@@ -81,7 +82,7 @@ const fidelity = (way: 'teleported' | 'copied') => {
         v-if="isShown"
         :bars="[
           {
-            name: localize('pictures.quantum.errors'),
+            name: tr`Errors (limit 11 %)`,
             value: errors,
             text: `${(100 * errors).toFixed(1)} %`,
             tone: toneOf('shares-key'),
@@ -92,21 +93,21 @@ const fidelity = (way: 'teleported' | 'copied') => {
       />
     </section>
     <section>
-      <h3>{{ localize('pictures.quantum.consensus', { n: record.elections.length }) }}</h3>
+      <h3>{{ tr`Consensus: who leads in ${formatFigure(record.elections.length)} elections` }}</h3>
       <Bars v-if="isShown" :bars="elections" :most="record.elections.length / 2" />
     </section>
     <section>
-      <h3>{{ localize('pictures.quantum.network', { n: record.relay.qubits }) }}</h3>
+      <h3>{{ tr`Network: the fidelity of ${formatFigure(record.relay.qubits)} qubits` }}</h3>
       <Bars
         v-if="isShown"
         :bars="[{ ...fidelity('teleported'), tone: toneOf('beats-copying') }, fidelity('copied')]"
         :most="1"
         :limit="CLASSICAL_FIDELITY"
       />
-      <small v-if="isShown">{{ localize('pictures.quantum.bound') }}</small>
+      <small v-if="isShown">{{ tr`The line is at 2/3, the best mean without entanglement.` }}</small>
     </section>
     <section>
-      <h3>{{ localize('pictures.quantum.security') }}</h3>
+      <h3>{{ tr`Security: real TLS 1.3 handshakes` }}</h3>
       <Handshakes v-if="isShown" />
     </section>
   </div>

@@ -2,13 +2,13 @@
 /** The hash ring, the keys of each group, and how many keys each change has moved. */
 import { computed, ref } from 'vue'
 import ShardRing from '#renderer/components/shards/ShardRing.vue'
-import { useTheoryMessages } from '../useTheoryMessages'
+import { tr, translate } from '#renderer/ui/i18n'
+import { formatFigure } from '../figure'
 import Bars from './Bars.vue'
 import type { PictureProps } from './props'
 import { useShardPlayback } from './useShardPlayback'
 
 const props = defineProps<PictureProps>()
-const { localize } = useTheoryMessages()
 const { whole, frame, latest } = useShardPlayback(props)
 const hoveredGroup = ref<number | null>(null)
 /** The highlighted group: the hovered one, or else the only one that holds keys. */
@@ -30,13 +30,13 @@ const resizes = computed(() => whole.value.resizes.filter(({ untilMs }) => until
       @update:lit="hoveredGroup = $event"
     />
     <div class="figures">
-      <h3 class="faint">{{ localize('pictures.ring.load') }}</h3>
+      <h3 class="faint">{{ tr`Keys in each group` }}</h3>
       <ol>
         <li
           v-for="{ id, keys, state } of frame.groups"
           :key="id"
           :class="[state, { lit: lit === id }]"
-          :aria-label="localize('pictures.ring.group', { id, keys })"
+          :aria-label="tr`Group ${formatFigure(id)}: ${formatFigure(keys)} keys`"
           @pointerenter="hoveredGroup = id"
           @pointerleave="hoveredGroup = null"
         >
@@ -45,16 +45,16 @@ const resizes = computed(() => whole.value.resizes.filter(({ untilMs }) => until
         </li>
       </ol>
       <template v-for="{ fromMs, from, to, keys, moved, movedByModulo } of resizes" :key="fromMs">
-        <h3 class="faint">{{ localize('pictures.ring.resize', { from, to }) }}</h3>
+        <h3 class="faint">{{ tr`Keys that move, from ${formatFigure(from)} to ${formatFigure(to)} groups` }}</h3>
         <Bars
           :most="keys"
           :bars="[
-            { name: localize('pictures.ring.ring'), value: moved, tone: 'accent' },
-            { name: localize('pictures.ring.modulo'), value: movedByModulo },
+            { name: tr`on the ring`, value: moved, tone: 'accent' },
+            { name: tr`hash modulo N`, value: movedByModulo },
           ]"
         />
       </template>
-      <p class="faint">{{ latest ? localize(latest.text) : '' }}</p>
+      <p class="faint">{{ latest ? translate(latest.text) : '' }}</p>
     </div>
   </div>
 </template>

@@ -2,21 +2,20 @@
 /** A saga's steps and compensations, beside what readers observed. */
 import { computed } from 'vue'
 import SagaDrawing from '#renderer/components/shards/SagaDrawing.vue'
-import { useTheoryMessages } from '../useTheoryMessages'
+import { tr, translate } from '#renderer/ui/i18n'
 import ClientResponses from './ClientResponses.vue'
 import type { PictureProps } from './props'
 import { useShardPlayback } from './useShardPlayback'
 
 const props = defineProps<PictureProps>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
-const { localize } = useTheoryMessages()
 const { whole, frames } = useShardPlayback(props)
 /** The latest saga step. A reader's transaction also locks and commits, but is not a step of the saga. */
 const latest = computed(() =>
   whole.value.steps.findLast(({ atMs, is }) => atMs <= props.nowMs && is !== 'transaction' && is !== 'outcome'),
 )
 const names = computed(() =>
-  (props.scenario.runs.kind === 'shards' ? (props.scenario.runs.names ?? []) : []).map((name) => localize(name)),
+  (props.scenario.runs.kind === 'shards' ? (props.scenario.runs.names ?? []) : []).map((name) => translate(name)),
 )
 const saga = computed(() => {
   const steps =
@@ -37,11 +36,11 @@ const saga = computed(() => {
 <template>
   <div class="saga-picture">
     <div class="drawing">
-      <h3 class="faint">{{ localize('pictures.saga.seen') }}</h3>
+      <h3 class="faint">{{ tr`What others see` }}</h3>
       <SagaDrawing :saga="saga" :names="names" />
     </div>
     <ClientResponses :film="whole" :now-ms="nowMs" @seek="emit('seek', $event)" />
-    <p class="faint">{{ latest ? localize(latest.text) : '' }}</p>
+    <p class="faint">{{ latest ? translate(latest.text) : '' }}</p>
   </div>
 </template>
 

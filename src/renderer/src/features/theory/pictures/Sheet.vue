@@ -4,21 +4,18 @@
  * highlights its member or link.
  */
 import { computed, ref, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { derive } from '#core/observe'
 import type { Text } from '#core/base'
 import { drawingLinks, drawingNodes } from '#renderer/composables/drawing/drawing'
 import ClusterDrawing from '#renderer/ui/drawing/ClusterDrawing.vue'
-import { useTheoryMessages } from '../useTheoryMessages'
+import { locale, tr, translate } from '#renderer/ui/i18n'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
-const { t, locale } = useI18n()
-const { localize } = useTheoryMessages()
 const real = computed(() => props.side.real)
 const derivation = computed(() => real.value && derive(real.value.moment, real.value.moment.atMs))
-const nodes = computed(() => drawingNodes(derivation.value?.topology.nodes ?? [], new Map(), t))
-const links = computed(() => (derivation.value ? drawingLinks(derivation.value, [], t, locale.value) : []))
+const nodes = computed(() => drawingNodes(derivation.value?.topology.nodes ?? [], new Map()))
+const links = computed(() => (derivation.value ? drawingLinks(derivation.value, [], locale.value) : []))
 
 const selected = ref<{ readonly place: string; readonly nodeIds: readonly string[] } | null>(null)
 watch(real, () => {
@@ -30,7 +27,7 @@ const highlighted = computed(() => {
     ? { node: null, link: { from, to } }
     : { node: from, link: null }
 })
-const cellText = (cell: Text): string => (typeof cell === 'string' ? cell : localize(cell))
+const cellText = (cell: Text): string => (typeof cell === 'string' ? cell : translate(cell))
 </script>
 
 <template>
@@ -38,7 +35,7 @@ const cellText = (cell: Text): string => (typeof cell === 'string' ? cell : loca
     <div class="members">
       <ClusterDrawing
         show-rtt
-        :label="localize(side.title)"
+        :label="translate(side.title)"
         :nodes="nodes"
         :links="links"
         :selected-node="highlighted.node"
@@ -51,7 +48,7 @@ const cellText = (cell: Text): string => (typeof cell === 'string' ? cell : loca
       <table v-for="({ columns, rows }, which) of real.sheet" :key="which" class="tabular">
         <thead>
           <tr>
-            <th v-for="(column, at) of columns" :key="at" scope="col">{{ localize(column) }}</th>
+            <th v-for="(column, at) of columns" :key="at" scope="col">{{ translate(column) }}</th>
           </tr>
         </thead>
         <tbody>
@@ -63,8 +60,7 @@ const cellText = (cell: Text): string => (typeof cell === 'string' ? cell : loca
           >
             <th scope="row">
               <button type="button" :aria-pressed="selected?.place === `${which} ${row}`">
-                <span v-if="isWrong" role="img" :aria-label="localize('pictures.sheet.wrong')">✗ </span
-                >{{ cellText(first) }}
+                <span v-if="isWrong" role="img" :aria-label="tr`Violation found`">✗ </span>{{ cellText(first) }}
               </button>
             </th>
             <td v-for="(cell, at) of rest" :key="at">{{ cellText(cell) }}</td>

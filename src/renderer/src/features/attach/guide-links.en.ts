@@ -1,1 +1,0 @@
-export default { attach: { guide: { attach: 'Guide to attaching', privileges: 'Required privileges' } } }

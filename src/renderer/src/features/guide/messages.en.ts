@@ -1,1 +1,0 @@
-export default { guide: { title: 'Guide', missing: 'The guide has no such page' } }
