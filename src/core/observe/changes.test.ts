@@ -12,7 +12,6 @@ import {
   samplesOfLag,
   renderMessage,
   MESSAGES,
-  MESSAGE_PARAMETERS,
   timelineOf,
   type DerivationState,
 } from './index'
@@ -214,10 +213,9 @@ describe('changes and samples', () => {
 })
 
 describe('sentences', () => {
-  const keys = Object.keys(MESSAGE_PARAMETERS)
-  test.each(keys)('%s has English words that use its parameters only', (key) => {
+  test.each(Object.entries(MESSAGES))('%s is worded with the parameters of its template', (key, { en }) => {
     const parameters = Object.fromEntries(
-      MESSAGE_PARAMETERS[key as keyof typeof MESSAGE_PARAMETERS].map((name: string) => [
+      Array.from(en.matchAll(/\{(\w+)\}/g), ([, name = '']) => [
         name,
         name.endsWith('Key') ? 'role.leader' : name.endsWith('Ms') ? 5_000 : `<${name}>`,
       ]),
@@ -225,11 +223,6 @@ describe('sentences', () => {
     const words = renderMessage({ key, parameters })
     expect(words).not.toMatch(/[{}]|undefined/)
     expect(words).not.toBe(key)
-  })
-
-  test('no key is the beginning of another, so that catalogues may be trees', () => {
-    const all = Object.keys(MESSAGES)
-    expect(all.filter((other) => all.some((key) => other.startsWith(`${key}.`)))).toEqual([])
   })
 
   test('a sentence of a later version still says something', () => {

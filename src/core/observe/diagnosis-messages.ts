@@ -1,22 +1,5 @@
-/** Messages on stalled members, and the causes and advice that evidence selects: parameters and templates. */
+/** Messages on stalled members, and the causes and advice that evidence selects. */
 import { t, type Translations } from '../base'
-
-export const DIAGNOSIS_MESSAGE_PARAMETERS = {
-  'stall.unhealthy': [],
-  'stall.replay-stopped': [],
-  'stall.syncing': [],
-  'margin.stalled': ['names', 'reasonKey', 'count'],
-  'margin.evicts': ['names', 'count'],
-  'margin.elects-stalled': ['name'],
-  'margin.used-up': ['agreeing', 'voters'],
-  'margin.standbys.used-up': ['count'],
-  'impact.elects-stalled': [],
-  'reachability.error': ['error'],
-  'cause.stands-still': [],
-  'advice.stands-still': [],
-  'cause.view-not-formed': [],
-  'advice.form-view': [],
-} as const
 
 export const DIAGNOSIS_MESSAGES = {
   'stall.unhealthy': t`new writes are not being stored`,
@@ -33,4 +16,4 @@ export const DIAGNOSIS_MESSAGES = {
   'advice.stands-still': t`Read the member’s log, and check what its replication is waiting for. Do not promote it meanwhile.`,
   'cause.view-not-formed': t`All known members are responding, but have not formed a membership view.`,
   'advice.form-view': t`Check the network between the members first. Bootstrap a membership view only if the network works and still no view forms. Do so on exactly one member: the one with the most committed transactions.`,
-} satisfies Readonly<Record<keyof typeof DIAGNOSIS_MESSAGE_PARAMETERS, Translations>>
+} satisfies Record<string, Translations>

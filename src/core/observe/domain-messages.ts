@@ -1,44 +1,5 @@
-/** Messages about failure domains: their parameters and templates. */
+/** Messages about failure domains. */
 import { t, type Translations } from '../base'
-
-export const DOMAIN_MESSAGE_PARAMETERS = {
-  'margin.domain.alone': ['domainKey', 'stopsKey', 'places'],
-  'margin.domain.but': ['count', 'domainKey', 'stopsKey', 'places'],
-  'domain.stops.all': [],
-  'domain.stops.some': [],
-  'domain.host.one': ['places'],
-  'domain.host.any': ['places'],
-  'domain.rack.one': ['places'],
-  'domain.rack.any': ['places'],
-  'domain.zone.one': ['places'],
-  'domain.zone.any': ['places'],
-  'domain.region.one': ['places'],
-  'domain.region.any': ['places'],
-  'trouble.rack': ['place', 'names'],
-  'trouble.region': ['place', 'names'],
-  'impact.loses': ['names'],
-  'impact.control.watchers': [],
-  'impact.control.meta': [],
-  'impact.unplaced': ['names', 'count'],
-  'impact.paused': [],
-  'impact.none': [],
-  'impact.continues': [],
-  'impact.stays-partial': [],
-  'impact.election': [],
-  'impact.state-unknown': [],
-  'impact.unobserved': [],
-  'impact.depends-on-unplaced': [],
-  'impact.dependency-unknown': ['name'],
-  'impact.manual': [],
-  'impact.ineligible': [],
-  'impact.watchers': [],
-  'impact.already-stopped': [],
-  'impact.quorum': [],
-  'impact.standbys': [],
-  'impact.no-successor': [],
-  'impact.primaries': [],
-  'impact.dependency': ['name'],
-} as const
 
 export const DOMAIN_MESSAGES = {
   'margin.domain.alone': t`Losing {domainKey} {stopsKey}.`,
@@ -77,4 +38,4 @@ export const DOMAIN_MESSAGES = {
   'impact.no-successor': t`No remaining member can be promoted.`,
   'impact.primaries': t`The remaining primaries would not form a majority, so no shard could accept writes or fail over.`,
   'impact.dependency': t`{name}, which this cluster depends on, would not accept writes.`,
-} satisfies Readonly<Record<keyof typeof DOMAIN_MESSAGE_PARAMETERS, Translations>>
+} satisfies Record<string, Translations>

@@ -1,45 +1,5 @@
-/** Messages about multi-group clusters: their parameters and templates. */
+/** Messages about multi-group clusters. */
 import { t, type Translations } from '../base'
-
-export const GROUP_MESSAGE_PARAMETERS = {
-  'groups.writes-for': ['going', 'total', 'nounsKey'],
-  'groups.whole': ['total', 'nounsKey', 'canLose'],
-  'groups.only': ['kindKey', 'group', 'canLose'],
-  'groups.stopped': ['count', 'total', 'nounsKey', 'groups'],
-  'groups.edge': ['count', 'total', 'nounsKey'],
-  'groups.small': ['count', 'total', 'nounsKey'],
-  'groups.reduced': ['count', 'total', 'nounsKey', 'canLose'],
-  'groups.unknown': ['count', 'total', 'nounsKey'],
-  'groups.one.stopped': ['kindKey', 'group'],
-  'groups.one.edge': ['kindKey', 'group'],
-  'groups.one.small': ['kindKey', 'group'],
-  'groups.one.reduced': ['kindKey', 'group', 'canLose'],
-  'groups.one.unknown': ['kindKey', 'group'],
-  'groups.watchers.spare': ['agreeing', 'voters', 'canLose'],
-  'groups.watchers.edge': ['agreeing', 'voters'],
-  'groups.watchers.lost': ['agreeing', 'voters', 'needed'],
-  'groups.watchers.too-few': ['answering', 'voters', 'needed'],
-  'groups.watchers.unknown': [],
-  'groups.meta.spare': ['canLose'],
-  'groups.meta.edge': [],
-  'groups.meta.lost': [],
-  'groups.meta.unknown': [],
-  'group.one': ['kindKey', 'group', 'groupKey'],
-  'group.many': ['kindKey', 'group', 'groupKey', 'more', 'groups'],
-  'event.leader-changed': ['leader'],
-  'group.noun.data': [],
-  'group.nouns.data': [],
-  'group.noun.shard': [],
-  'group.nouns.shard': [],
-  'group.noun.queue': [],
-  'group.nouns.queue': [],
-  'group.noun.stream': [],
-  'group.nouns.stream': [],
-  'group.noun.consumer': [],
-  'group.nouns.consumer': [],
-  'group.noun.meta': [],
-  'group.noun.watchers': [],
-} as const
 
 export const GROUP_MESSAGES = {
   'groups.writes-for': t`Writes go on for {going} of {total} {nounsKey}.`,
@@ -79,4 +39,4 @@ export const GROUP_MESSAGES = {
   'group.nouns.consumer': t`consumers`,
   'group.noun.meta': t`Meta group`,
   'group.noun.watchers': t`Sentinels`,
-} satisfies Readonly<Record<keyof typeof GROUP_MESSAGE_PARAMETERS, Translations>>
+} satisfies Record<string, Translations>

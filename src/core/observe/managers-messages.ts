@@ -1,25 +1,5 @@
-/** Messages about a cluster's manager: their parameters and templates. */
+/** Messages about a cluster's manager. */
 import { t, type Translations } from '../base'
-
-export const MANAGER_MESSAGE_PARAMETERS = {
-  'manager.present': ['manager'],
-  'manager.fails-over': ['manager'],
-  'manager.opt-in': ['manager'],
-  'manager.fixes-roles': ['manager'],
-  'manager.inactive': ['manager'],
-  'manager.unknown': ['manager'],
-  'impact.manager-inactive': ['manager'],
-  'impact.manager-unknown': ['manager'],
-  'state.stopped-by': ['by'],
-  'waits.primary.manager': ['manager'],
-  'impact.manager': ['manager'],
-  'impact.manager-opt-in': ['manager'],
-  'impact.fixed-roles': ['manager'],
-  'advice.manager.fails-over': ['manager'],
-  'advice.manager.command': ['manager', 'command'],
-  'advice.manager.fixes-roles': ['manager'],
-  'advice.manager.unnamed': [],
-} as const
 
 export const MANAGER_MESSAGES = {
   'manager.present': t`{manager} manages the cluster.`,
@@ -39,4 +19,4 @@ export const MANAGER_MESSAGES = {
   'advice.manager.command': t`Check the primary, and the status and log of {manager}. Change roles only through {manager}, for example: {command}`,
   'advice.manager.fixes-roles': t`Restore the primary. {manager} assigns fixed roles, so clients may not follow a manual role change.`,
   'advice.manager.unnamed': t`Check the primary, and the cluster manager’s status and log. Change roles only through the manager.`,
-} satisfies Readonly<Record<keyof typeof MANAGER_MESSAGE_PARAMETERS, Translations>>
+} satisfies Record<string, Translations>

@@ -1,6 +1,7 @@
 /**
  * The template of every message, and its rendering. A bar separates singular from plural. A parameter whose name ends
  * in `Key` is a nested message, in `AtMs` a time of day, and in `Ms` a duration. `{standbyTerm}` is the engine's term.
+ * A count that selects the form is a number. An epoch is text, since it may exceed 2^53.
  */
 import {
   bySurface,
@@ -24,7 +25,6 @@ import { FORESIGHT_MESSAGES } from './foresight-messages'
 import { RESOLVER_MESSAGES } from './resolver/messages'
 import { GROUP_MESSAGES } from './group-messages'
 import { parametersOf } from './message-builders'
-import type { MessageKey } from './message-keys'
 import { SHARED_RULE_MESSAGES } from './rules'
 import { SHARD_MESSAGES } from './shards/messages'
 import type { LocalizedMessage } from './types'
@@ -33,6 +33,7 @@ import { CAUSE_NOT_SHOWN } from './rules/rule'
 type Parameters = LocalizedMessage['parameters']
 
 export const MESSAGES = {
+  ...SHARED_RULE_MESSAGES,
   'writes.go-on': t.context('writes')`Writes go on.`,
   'writes.unless-hung': t`Writes may be blocked: if {names} is hung, every commit will wait until it is removed from the membership view. | Writes may be blocked: if {names} are hung, every commit will wait until they are removed from the membership view.`,
   'writes.stopped': t`Writes have stopped.`,
@@ -158,7 +159,6 @@ export const MESSAGES = {
   ...RESOLVER_MESSAGES,
   ...GROUP_MESSAGES,
   ...SHARD_MESSAGES,
-  ...SHARED_RULE_MESSAGES,
   'group.says': t`Group {group}: {groupKey}`,
   'refill.others': t`the others to report their views`,
   'refill.view': t`a later view`,
@@ -278,7 +278,7 @@ export const MESSAGES = {
   'notice.history.disk-full': t`The disk is full: history is not being recorded. Recording will resume once there is space.`,
   'notice.history.not-writable': t`The history file {file} cannot be written: history is not being recorded.`,
   'notice.history.no-database': t`The database module cannot be loaded here: history is not being recorded.`,
-} satisfies Readonly<Record<MessageKey, Translations>>
+} satisfies Record<string, Translations>
 
 const UNITS = { ms: t`ms`, s: t`s`, min: t`min`, h: t`h`, d: t`d` }
 
@@ -318,7 +318,7 @@ const LIST_PARAMETERS = ['names', 'hosts', 'others', 'peers', 'reporters']
 /** Formats a count with thousands separators: "4,180". */
 export const formatCount = (count: number): string => String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',')
 
-const isMessageKey = (key: string): key is MessageKey => Object.hasOwn(MESSAGES, key)
+const isMessageKey = (key: string): key is keyof typeof MESSAGES => Object.hasOwn(MESSAGES, key)
 
 /** By message key. */
 export type Templates = Readonly<Record<string, Text>>

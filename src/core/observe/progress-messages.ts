@@ -1,30 +1,5 @@
-/** Messages about progress and its evidence: their parameters and templates. */
+/** Messages about progress and its evidence. */
 import { t, type Translations } from '../base'
-
-export const PROGRESS_MESSAGE_PARAMETERS = {
-  'evidence.commits': ['agoMs'],
-  'evidence.recent': [],
-  'evidence.canary': [],
-  'evidence.canary-only': [],
-  'evidence.early': [],
-  'evidence.idle': [],
-  'evidence.obstacle': [],
-  'evidence.unseen': [],
-  'writes.blocked': [],
-  'writes.checking': [],
-  'writes.clients-failing': [],
-  'clients.silent': ['names', 'sinceAtMs', 'earlier'],
-  'clients.in-doubt': ['names'],
-  'clients.logins-failing': ['names', 'errorsKey'],
-  'rule.leader-unobserved': [],
-  'layout.joining': ['names', 'count'],
-  'layout.joining-unconfirmed': ['names', 'count'],
-  'progress.plain': ['findingKey'],
-  'progress.rejects-clients': ['name', 'evidence'],
-  'progress.explained': ['findingKey', 'evidence'],
-  'progress.writes.some': [],
-  'progress.writes.counted': ['count'],
-} as const
 
 export const PROGRESS_MESSAGES = {
   'evidence.commits': t`Commits seen {agoMs} ago.`,
@@ -49,4 +24,4 @@ export const PROGRESS_MESSAGES = {
   'progress.explained': t`{findingKey}: {evidence}.`,
   'progress.writes.some': t`Writes are waiting`,
   'progress.writes.counted': t`{count} write is waiting | {count} writes are waiting`,
-} satisfies Readonly<Record<keyof typeof PROGRESS_MESSAGE_PARAMETERS, Translations>>
+} satisfies Record<string, Translations>

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest'
-import { MESSAGE_PARAMETERS } from '../message-keys'
-import { SHARED_RULES } from '.'
+import { MESSAGES } from '../messages'
+import { SHARED_RULE_MESSAGES, SHARED_RULES } from '.'
 
 test('no code, threshold or message key is defined twice', () => {
   const names = SHARED_RULES.flatMap(({ code, limit, messages = {} }) =>
     [code, limit?.threshold ?? [], Object.keys(messages)].flat(),
   )
-  expect(names.filter((name, index) => names.indexOf(name) !== index || name in MESSAGE_PARAMETERS)).toEqual([])
+  expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([])
+  expect(Object.keys(SHARED_RULE_MESSAGES).filter((key) => MESSAGES[key] !== SHARED_RULE_MESSAGES[key])).toEqual([])
 })
 
 test.each(SHARED_RULES)('$code is complete', ({ code, limit, detect, detectLasting, detectOnHost, messages = {} }) => {

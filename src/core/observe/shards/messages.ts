@@ -1,34 +1,5 @@
-/** Messages about sharded clusters: their parameters and templates. */
+/** Messages about sharded clusters. */
 import { t, type Translations } from '../../base'
-
-export const SHARD_MESSAGE_PARAMETERS = {
-  'shards.lost': ['groups', 'slots', 'total'],
-  'shards.leaderless': ['groups', 'slots', 'total'],
-  'shards.unknown': ['groups', 'slots', 'total'],
-  'shards.starting': ['groups'],
-  'shards.moving': ['count'],
-  'shards.configuration.spare': ['canLose'],
-  'shards.configuration.edge': [],
-  'shards.configuration.lost': [],
-  'shards.configuration.unknown': [],
-  'shards.configuration.says': ['groupKey'],
-  'shards.waits.configuration': [],
-  'shards.waits.group': ['group'],
-  'shards.waits.transaction': ['transaction'],
-  'shards.waits.key': ['name'],
-  'shards.taken-back': ['count', 'from', 'to', 'whyKey'],
-  'shards.failure.cancelled': [],
-  'shards.failure.no-space': [],
-  'shards.failure.too-fast': [],
-  'shards.failure.differs': [],
-  'shards.failure.group-lost': [],
-  'cause.group-stopped': [],
-  'advice.restore-group': [],
-  'event.group-added': ['group'],
-  'event.group-removed': ['group'],
-  'event.moves-planned': ['count'],
-  'event.moved': ['count', 'from', 'to'],
-} as const
 
 export const SHARD_MESSAGES = {
   'shards.lost': t`Group {groups} ({slots} of {total} slots) has lost its majority. | Groups {groups} ({slots} of {total} slots) have lost their majority.`,
@@ -57,4 +28,4 @@ export const SHARD_MESSAGES = {
   'event.group-removed': t`Group {group} was removed.`,
   'event.moves-planned': t`{count} slot has started moving. | {count} slots have started moving.`,
   'event.moved': t`{count} slot has moved from group {from} to group {to}. | {count} slots have moved from group {from} to group {to}.`,
-} satisfies Readonly<Record<keyof typeof SHARD_MESSAGE_PARAMETERS, Translations>>
+} satisfies Record<string, Translations>
