@@ -1,7 +1,4 @@
-/**
- * Runs special profiles and regression seeds against the production code, and checks that the simulator catches planted
- * bugs. `npm test` runs a campaign of ordinary seeds in addition.
- */
+/** Runs campaigns and regression seeds against the production code, and checks that planted bugs are caught. */
 import { afterEach, describe, expect, it } from 'vitest'
 import type { ProtocolName } from '#managed/core/machine'
 import {
@@ -12,9 +9,10 @@ import {
   runSeed,
   shrink,
   Simulation,
-  type Profile,
+  type CampaignProfile,
   type TraceEvent,
 } from '#managed/sim'
+import { ALL_VARIANTS, variants } from '../variants'
 import { PLANTED_BUGS } from './planted'
 import { PLANTED_CLIENT_BUGS } from './planted/client'
 import { REGRESSIONS } from './regressions'
@@ -22,6 +20,10 @@ import { plant } from './planted/switch'
 
 /** The most seeds that catching one of the sampled bugs may take. */
 const PLANTED_SEEDS_MAX = 100
+/** The seeds never vary, so that a failure comes from the change at hand. */
+const FIRST_ORDINARY_SEED = 1_000_000
+/** The share of a campaign's seeds that run. */
+const SEED_SHARE = ALL_VARIANTS ? 1 : 0.2
 
 afterEach(() => {
   plant(null)
@@ -36,9 +38,10 @@ describe('a simulation', () => {
       }).run()
       return { replayHash, trace: JSON.stringify(events) }
     }
-    const runs = [1, 2, 3].map(runOf)
-    expect([1, 2, 3].map(runOf)).toEqual(runs)
-    expect(new Set(runs.map(({ replayHash }) => replayHash)).size).toBe(3)
+    const seeds = variants(1, 2, 3)
+    const runs = seeds.map(runOf)
+    expect(seeds.map(runOf)).toEqual(runs)
+    expect(new Set([...runs, runOf(4)].map(({ replayHash }) => replayHash)).size).toBe(seeds.length + 1)
   })
 
   it('is unchanged by a JSON round trip of its plan and by an event listener', () => {
@@ -64,9 +67,35 @@ describe('a simulation', () => {
   })
 })
 
+function violationsIn(
+  protocol: ProtocolName,
+  profile: CampaignProfile | null,
+  firstSeed: number,
+  seeds: number,
+): string[] {
+  return Array.from({ length: Math.ceil(seeds * SEED_SHARE) }, (_, i) => firstSeed + i).flatMap((seed) => {
+    const { violation } = runSeed(protocol, seed, overridesFor(profile), false)
+    return violation === null ? [] : `${seed}: ${violation.invariant}: ${violation.message}`
+  })
+}
+
 describe('our own code', () => {
+  it.each<readonly [ProtocolName, CampaignProfile | null, number]>([
+    ['raft', null, 100],
+    ['paxos', null, 60],
+    ['pbft', null, 20],
+    ['primary-backup', null, 80],
+    ['chain', null, 80],
+    ['quorum', null, 80],
+    ['multi-primary', null, 80],
+    ['raft', 'shards', 40],
+    ['raft', 'transactions', 40],
+  ])('%s violates nothing in a campaign (profile: %s)', (protocol, profile, seeds) => {
+    expect(violationsIn(protocol, profile, FIRST_ORDINARY_SEED, seeds)).toEqual([])
+  })
+
   // Profiles that run only on request.
-  it.each<readonly [ProtocolName, Profile, number]>([
+  it.each<readonly [ProtocolName, CampaignProfile, number]>([
     ['raft', 'leases', 10],
     ['paxos', 'leases', 5],
     ['raft', 'timeouts', 10],
@@ -76,12 +105,7 @@ describe('our own code', () => {
     ['raft', 'levels', 5],
     ['paxos', 'levels', 5],
   ])('%s violates nothing with %s', (protocol, profile, seeds) => {
-    const outcomes = Array.from({ length: seeds }, (_, i) => runSeed(protocol, i + 1, { profile }, false))
-    expect(
-      outcomes.flatMap(({ seed, violation }) =>
-        violation === null ? [] : [`${seed}: ${violation.invariant}: ${violation.message}`],
-      ),
-    ).toEqual([])
+    expect(violationsIn(protocol, profile, 1, seeds)).toEqual([])
   })
 
   it.each(REGRESSIONS)('$protocol seed $seed: $description', ({ protocol, seed, profile }) => {
@@ -91,24 +115,26 @@ describe('our own code', () => {
 
 const SAMPLED_BUGS = [
   'quorum/no-write-back',
-  'quorum/hint-counted',
-  'quorum/deletion-forgotten-early',
-  'level/token-not-awaited',
-  'level/silence-is-age-zero',
-  'raft/commit-older-term',
-  'raft/votes-twice',
-  'raft/append-acknowledged-before-durable',
-  'raft/commit-stops-early',
-  'paxos/accepts-below-promise',
-  'paxos/adopts-first-reported',
-  'pbft/votes-by-message',
-  'session/reply-not-kept',
   'raft/lease-from-answer',
   'raft/first-of-several-configurations',
-  'paxos/own-promise-not-heeded',
-  'pbft/released-before-stable-is-durable',
   'raft/new-begin-not-heeded',
+  'paxos/accepts-below-promise',
+  'paxos/adopts-first-reported',
+  'paxos/own-promise-not-heeded',
   ...PLANTED_CLIENT_BUGS.map(({ id }) => id),
+  // No seed is stored for these, so they take a search.
+  ...variants('level/token-not-awaited', 'level/silence-is-age-zero'),
+  ...variants(
+    'pbft/votes-by-message',
+    'pbft/released-before-stable-is-durable',
+    'quorum/hint-counted',
+    'quorum/deletion-forgotten-early',
+    'raft/commit-older-term',
+    'raft/votes-twice',
+    'raft/append-acknowledged-before-durable',
+    'raft/commit-stops-early',
+    'session/reply-not-kept',
+  ),
 ]
 
 describe('planted bugs', () => {
@@ -137,12 +163,13 @@ describe('planted bugs', () => {
     const plan = generatePlan('raft', seed)
     const { violation } = new Simulation(plan).run()
     if (violation === null) throw new Error('the planted bug was not caught')
-    const shrunk = shrink(plan, violation, { runsMax: 150 })
+    const runsMax = ALL_VARIANTS ? 150 : 30
+    const shrunk = shrink(plan, violation, { runsMax })
     expect(shrunk.plan.faults.length).toBeLessThanOrEqual(plan.faults.length)
     const again = new Simulation(shrunk.plan).run()
     expect(again.violation?.invariant).toBe(violation.invariant)
     const { events } = explain(shrunk.plan)
     expect(events.at(-1)?.text).toContain(violation.invariant)
-    expect(shrink(plan, violation, { runsMax: 150 }).plan).toEqual(shrunk.plan)
+    expect(shrink(plan, violation, { runsMax }).plan).toEqual(shrunk.plan)
   })
 })

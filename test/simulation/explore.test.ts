@@ -76,7 +76,7 @@ describe('every state of a small cluster is safe', () => {
     expectSafe(explored)
     expect(explored.met.secondTerm).toBeGreaterThan(0)
   })
-  it(
+  it.runIf(ALL_VARIANTS)(
     'of Paxos: one ballot for each member, proposals and a crash',
     () => expectSafeWithCrash(paxosSubject(), { ...TINY, proposalsMax: IS_NIGHTLY ? 2 : 1 }),
     TIMEOUT_MS,
@@ -97,14 +97,18 @@ describe('the reductions lose no state', () => {
   const BALLOT: ExploreScope = { ...TINY, proposalsMax: 0 }
 
   it('in Raft: a term', () => expectSameStates(raftSubject(), TINY, ALL))
-  it('in Raft: a crash', () => expectSameStates(raftSubject(), { ...TINY, crashesMax: 1 }, ALL))
+  it.runIf(ALL_VARIANTS)('in Raft: a crash', () => expectSameStates(raftSubject(), { ...TINY, crashesMax: 1 }, ALL))
   it('in Raft: a heartbeat', () => expectSameStates(raftSubject(), { ...BALLOT, beatsMax: 1 }, ALL))
-  it('in Raft: two terms and two candidates', () =>
-    expectSameStates(raftSubject(), { ...BALLOT, termsMax: 2, candidates: ['n1', 'n2'], statesMax: 1_000_000 }, ALL))
-  it('in Raft: two terms and a proposal', () => expectSameStates(raftSubject(), TWO_TERMS, ['covering']))
-  it('in Paxos: one ballot for each member', () => expectSameStates(paxosSubject(), TINY, ALL))
-  it('in PBFT: an equivocating primary', () =>
-    expectSameStates(pbftSubject(), { ...TWIN_PRIMARY, proposalsMax: 1 }, ALL))
+  it.runIf(ALL_VARIANTS)('in Raft: two terms and two candidates', () =>
+    expectSameStates(raftSubject(), { ...BALLOT, termsMax: 2, candidates: ['n1', 'n2'], statesMax: 1_000_000 }, ALL),
+  )
+  it.runIf(ALL_VARIANTS)('in Raft: two terms and a proposal', () =>
+    expectSameStates(raftSubject(), TWO_TERMS, ['covering']),
+  )
+  it.runIf(ALL_VARIANTS)('in Paxos: one ballot for each member', () => expectSameStates(paxosSubject(), TINY, ALL))
+  it.runIf(ALL_VARIANTS)('in PBFT: an equivocating primary', () =>
+    expectSameStates(pbftSubject(), { ...TWIN_PRIMARY, proposalsMax: 1 }, ALL),
+  )
 })
 
 /** The same combinations of node states are reached with and without the reductions, in both search orders. */

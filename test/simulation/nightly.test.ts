@@ -17,7 +17,7 @@ import {
   type Phase,
   type Profile,
 } from '#managed/sim'
-import { variants } from '../variants'
+import { ALL_VARIANTS, variants } from '../variants'
 
 /** These plans are only generated, not run. */
 const PLANS = 600
@@ -106,19 +106,19 @@ function hitsIn(protocol: ProtocolName, profile: Profile, phase: Phase, seeds: n
 
 describe('targeted faults hit their phase', () => {
   // The numbers: seeds, minimum share of targeted faults that hit the phase, and minimum number of kinds that did.
-  it.each<readonly [ProtocolName, Profile, Phase, number, number, number]>([
-    ...variants(
+  it.each<readonly [ProtocolName, Profile, Phase, number, number, number]>(
+    variants(
       ['raft', 'changes', 'reconfiguration', 15, 0.6, 14],
       ['paxos', 'changes', 'reconfiguration', 12, 0.5, 11],
+      ['raft', 'transfers', 'state-transfer', 15, 0.5, 12],
     ),
-    ['raft', 'transfers', 'state-transfer', 15, 0.5, 12],
-  ])('%s, %s: faults in %s', (protocol, profile, phase, seeds, shareMin, kindsMin) => {
+  )('%s, %s: faults in %s', (protocol, profile, phase, seeds, shareMin, kindsMin) => {
     const { share, kinds } = hitsIn(protocol, profile, phase, seeds)
     expect(share).toBeGreaterThan(shareMin)
     expect(kinds.size).toBeGreaterThanOrEqual(kindsMin)
   })
 
-  it('raft, moments: a few seeds cover nearly the whole matrix', () => {
+  it.runIf(ALL_VARIANTS)('raft, moments: a few seeds cover nearly the whole matrix', () => {
     const summary = new CampaignSummary('raft')
     for (let seed = 1; seed <= 60; seed++) summary.add(runSeed('raft', seed, { profile: 'moments' }, false))
     expect(summary.violations).toEqual([])

@@ -1,7 +1,4 @@
-/**
- * The sharded simulation is deterministic, catches planted bugs, and survives a sample of kills. `npm test` runs its
- * campaigns in addition.
- */
+/** The sharded simulation is deterministic, catches planted bugs, and survives a sample of kills. */
 import { afterEach, expect, it } from 'vitest'
 import { derive } from '#core/observe'
 import {
@@ -12,6 +9,7 @@ import {
   transcriptOf,
   type ShardPlan,
 } from '#managed/sim'
+import { ALL_VARIANTS, variants } from '../variants'
 import { PLANTED_SHARD_BUGS } from './planted/shards'
 import { plant } from './planted/switch'
 
@@ -49,7 +47,7 @@ it.each(['shards', 'transactions'] as const)(
   },
 )
 
-it.each(Array.from({ length: 6 }, (_, i) => (i * 32) % KILL_CASES))(
+it.each(Array.from({ length: ALL_VARIANTS ? 6 : 2 }, (_, i) => (i * 32) % KILL_CASES))(
   'kill %i fires at its step, and all work finishes',
   (seed) => {
     const transcript = transcriptOf(generateShardPlan('kills', seed))
@@ -58,15 +56,20 @@ it.each(Array.from({ length: 6 }, (_, i) => (i * 32) % KILL_CASES))(
   },
 )
 
-it.each(PLANTED_SHARD_BUGS)('$id is caught by its invariant', ({ id, profile, violates }) => {
-  plant(id)
-  const named = violates.slice(0, violates.indexOf(':'))
-  expect(
-    firstSeedFrom(CAUGHT_BY[id] ?? 2, (seed) =>
-      named.includes(new ShardSimulation(generateShardPlan(profile, seed)).run().violation?.invariant ?? 'nothing'),
-    ),
-  ).toBeDefined()
-})
+const BUGS_BY_KIND = Map.groupBy(PLANTED_SHARD_BUGS, ({ id }) => id.split('/')[0])
+
+it.each([...BUGS_BY_KIND.values()].flatMap((bugs) => variants(...bugs)))(
+  '$id is caught by its invariant',
+  ({ id, profile, violates }) => {
+    plant(id)
+    const named = violates.slice(0, violates.indexOf(':'))
+    expect(
+      firstSeedFrom(CAUGHT_BY[id] ?? 2, (seed) =>
+        named.includes(new ShardSimulation(generateShardPlan(profile, seed)).run().violation?.invariant ?? 'nothing'),
+      ),
+    ).toBeDefined()
+  },
+)
 
 it('three-phase commit has a mixed outcome in an asynchronous plan, which is no violation', () => {
   const reportOf = (seed: number) => new ShardSimulation(generateShardPlan('three-phase', seed)).run()

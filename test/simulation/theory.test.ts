@@ -9,6 +9,7 @@ import '#managed/theory/chinese'
 import twoPhaseCommit from '#managed/theory/scenarios/two-phase-commit'
 import type { ShardFork } from '#managed/theory/shards/types'
 import { shardTrial } from '#managed/theory/trial'
+import { ALL_VARIANTS, variants } from '../variants'
 import { plant } from './planted/switch'
 
 const OTHER_SEEDS = Number(process.env['THEORY_SEEDS'] ?? 0)
@@ -23,6 +24,8 @@ describe.each(
     OTHER_SEEDS === 0
       ? [scenario.seed]
       : Array.from({ length: OTHER_SEEDS }, (_, i) => FIRST_OTHER_SEED + i * SEED_STEP)
+  const isProbed =
+    scenario.runs.kind === 'simulation' && (ALL_VARIANTS || OTHER_SEEDS > 0 || scenario.id === 'crash-faults')
 
   it.each(['holds', 'breaks'] as const)('%s as the theory predicts', (half) => {
     for (const seed of seeds) {
@@ -37,7 +40,7 @@ describe.each(
   })
 
   // A scenario checks only the invariants that it is about.
-  it.runIf(scenario.runs.kind === 'simulation')('violates no other invariant of the simulator while it holds', () => {
+  it.runIf(isProbed)('violates no other invariant of the simulator while it holds', () => {
     for (const { plan } of seeds.flatMap((seed) => plansOf(scenario, settingsOf(scenario, 'holds'), seed))) {
       const { clients = [], patienceMs = 0 } = plan.script ?? {}
       expect(
@@ -47,7 +50,7 @@ describe.each(
     }
   })
 
-  it.runIf(scenario.runs.kind === 'simulation')('gives a verdict at the extremes of every assumption', () => {
+  it.runIf(isProbed)('gives a verdict at the extremes of every assumption', () => {
     for (const assumption of scenario.assumptions) {
       const extremes =
         assumption.kind === 'slider'
@@ -96,7 +99,7 @@ it('every scenario with a fault search is tested against a planted bug', () => {
   )
 })
 
-it.each(PLANTED_BUGS)('%s does not hold with the bug %s', (id, bug) => {
+it.each(variants(...PLANTED_BUGS))('%s does not hold with the bug %s', (id, bug) => {
   plant(bug)
   onTestFinished(() => {
     plant(null)
