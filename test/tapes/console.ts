@@ -67,6 +67,7 @@ export async function openConsole(setup: Setup, home: string, onError: (text: st
   return {
     service,
     clusters,
+    clusterId,
     call,
     notifications,
     snapshot: async () => ({

@@ -6,6 +6,7 @@ const USAGE = `npm run replay -- [NAME...] [OPTION...]
 A NAME is a tape such as redis.full-disk, an engine such as redis, a situation such as full-disk, or agreement.
 
   --quick         one tape of each engine
+  --common        the commonest faults, as in npm run test:full
   --skip NAME     leave out these tapes
   --mode MODE     only watched, late, closed, no-hosts, no-patterns or restarted
   --show          print the transcripts and unrecorded requests, and save each verdict in test-results/replay
@@ -22,6 +23,7 @@ A NAME is a tape such as redis.full-disk, an engine such as redis, a situation s
 
 const FLAGS = [
   'quick',
+  'common',
   'show',
   'complete',
   'parallel',

@@ -33,6 +33,24 @@ const QUICK = [
   'vault.both_followers_are_killed.agreement',
   'zookeeper.the_disk_of_a_standalone_server_hangs.agreement',
 ]
+/** Each engine that has tapes of faults, and each kind of fault that operators often meet. */
+const COMMON = [
+  'etcd.kill',
+  'etcd.partition',
+  'mariadb.full-disk',
+  'mariadb.kill',
+  'mongodb.added-validator',
+  'mysql.renamed-table',
+  'patroni.kill',
+  'postgres.administration',
+  'postgres.bad-setting',
+  'postgres.dropped-index',
+  'postgres.failover',
+  'postgres.lock-queue',
+  'redis.replication-login',
+  'redis.wrong-type',
+  'sentinel.kill',
+]
 const VERDICTS = 'test-results/replay'
 const SHOWN_CHARACTERS_MAX = 240
 
@@ -81,7 +99,7 @@ async function check(name: string): Promise<void> {
   const own: Partial<Record<Mode, Grade>> = {}
   const sections: string[] = []
   for (const mode of modesOf(tape, truth).filter((each) => each === (options.mode ?? each))) {
-    const played = await replay(tape, mode)
+    const played = await replay(tape, mode, truth.showsActivity && mode === 'watched')
     const [now, reason] = grade(played, { ...tape, truth, mode })
     const before = baseline.get(name)?.[mode]
     const section = `# ${mode}: ${now}${reason && ` (${reason})`}\n${played.transcript.join('\n')}\n`
@@ -135,7 +153,7 @@ function report(): void {
   if (countsFile) writeFileSync(countsFile, JSON.stringify(counts))
 }
 
-const filters: string[] = options.quick ? QUICK : options.names
+const filters: string[] = options.quick ? QUICK : options.common ? COMMON : options.names
 const names = globSync(`*${EXTENSION}`, { cwd: folder })
   .map((file) => path.basename(file, EXTENSION))
   .filter((name) => options.skip === undefined || !isChosen(name, [options.skip]))

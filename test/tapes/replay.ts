@@ -3,11 +3,12 @@ import { existsSync, rmSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { newMessages, type Evidence } from '#contract/diagnosis'
-import { truncate } from '#core/base'
+import { present, truncate } from '#core/base'
 import type { Page } from '#console/alerting/health/receivers/page'
 import { formatInEnglish } from '#console/engines/messages'
 import { resetPhases } from '#console/engines/polling/phase'
 import { sleep } from '#console/platform/time/wait'
+import { describeActivity } from './activity'
 import { connectDeck } from './adapters'
 import { createHome, incidentsSince, openConsole, type Snapshot, type TapeConsole } from './console'
 import { POLL_SECONDS, scheduleOf, setupOf, type Mode } from './modes'
@@ -50,7 +51,12 @@ async function verdictOf({ call }: TapeConsole, snapshot: Snapshot, faultMs: num
   return { ...snapshot, incidents, evidence }
 }
 
-async function play(tape: Tape, mode: Mode, home: string): Promise<Replay> {
+async function activitySince({ call, clusterId }: TapeConsole, fromMs: number): Promise<string[]> {
+  const query = { clusterId: present(clusterId, 'the cluster is attached'), fromMs, toMs: Date.now() }
+  return describeActivity(await call('activity.readNamed', query))
+}
+
+async function play(tape: Tape, mode: Mode, home: string, showsActivity: boolean): Promise<Replay> {
   const { spans, verdictMs } = scheduleOf(mode, tape.cues)
   const setup = setupOf(mode, tape.setup)
   const stepMs = 1_000 * (POLL_SECONDS[mode] ?? 1)
@@ -83,6 +89,8 @@ async function play(tape: Tape, mode: Mode, home: string): Promise<Replay> {
         transcript.add(verdictMs, 'quote', `${member}: ${truncate(message, QUOTED_CHARACTERS_MAX)}`)
       if (tape.truth?.row && snapshot.summary)
         transcript.add(verdictMs, 'says', formatInEnglish(snapshot.summary.sentence))
+      if (showsActivity)
+        for (const line of await activitySince(running, tape.cues.fault)) transcript.add(verdictMs, 'activity', line)
       transcript.add(verdictMs, 'console', 'is graded')
     }
     await running.service.stop()
@@ -101,9 +109,10 @@ async function play(tape: Tape, mode: Mode, home: string): Promise<Replay> {
   }
 }
 
-export async function replay(tape: Tape, mode: Mode): Promise<Replay> {
+export async function replay(tape: Tape, mode: Mode, showsActivity = false): Promise<Replay> {
   const home = createHome(SCRATCH, REDACTED_PASSWORD)
-  const run = () => onVirtualTime(tape.cues.start, tape.cues.end + SHUTDOWN_MS_MAX, () => play(tape, mode, home))
+  const run = () =>
+    onVirtualTime(tape.cues.start, tape.cues.end + SHUTDOWN_MS_MAX, () => play(tape, mode, home, showsActivity))
   try {
     return await (mode === 'no-patterns' ? withoutFaultPatterns(run) : run())
   } finally {

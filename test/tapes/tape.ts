@@ -78,6 +78,8 @@ export interface Truth {
   readonly isCrash?: true
   /** Whether the primary returned without data that it had replicated. Omitted if that is not graded. */
   readonly losesData?: boolean
+  /** The transcript of `watched` also has the report of activity during the fault. */
+  readonly showsActivity?: true
   /** Members fail one after another, with writes in between, so each failure may have its own incident. Default: 1. */
   readonly faultCount?: number
 }

@@ -8,7 +8,7 @@ import { failedLoginsIn, type Snapshot } from './console'
 const QUANTITY = /(?<![\w.:/-])\d[\d,]*(\.\d+)?(?![\w:/]|\.\d)( (ms|s|min|h|[kKMG]?i?B)\b)?/g
 
 export const withoutQuantities = (text: string): string => text.replace(QUANTITY, '#')
-const listed = (...parts: unknown[]): string => parts.filter(Boolean).join(', ')
+export const listed = (...parts: unknown[]): string => parts.filter(Boolean).join(', ')
 
 function describeLoss({ verdict, count, unit, isLowerBound, atMostBytes, state, member }: JudgedLoss): string {
   return listed(

@@ -12,7 +12,7 @@ const TAPED_FAULTS = {
 
 const faults = Object.entries(TAPED_FAULTS).map(([engine, name]): [string, Situation] => [
   `${engine}.${name}`,
-  { ...CLIENT_FAULTS[engine]![name]!, healthyMs: 20_000, faultMs: 45_000 },
+  { ...CLIENT_FAULTS[engine]![name]!, healthyMs: 20_000, faultMs: 45_000, showsActivity: true },
 ])
 
 const days = Object.entries(HARMLESS_DAYS).map(([engine, day]): [string, Situation] => [
