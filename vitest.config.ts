@@ -32,21 +32,26 @@ const MOCKING = testsWith(/vi\.mock\(/, [...UNIT, ...RENDERER])
 /** Projects ignore the flag --exclude, so `npm test` leaves out the slow tests with --mode=fast. */
 const LEFT_OUT = process.argv.includes('--mode=fast') ? SLOW_TESTS.map((name) => name.replace(/\/$/, '/**')) : []
 /**
- * They measure time, have fixed ports, or need a leader to stay in office under load. All other stories wait more than
- * they work, and run side by side.
+ * They measure time, have fixed ports, or need a leader to stay in office under load, so nothing runs beside them. All
+ * other tests of real processes wait for conditions, and run side by side.
  */
 const ALONE = [
   'adversity',
   'crash',
+  'engines/mongodb-activity',
+  'engines/redis-activity',
   'etcd',
   'large-answers',
   'late-console',
   'managed-operations',
+  'node',
   'older-data',
+  'orphans',
   'public-interface',
+  'routes',
   'serve',
   'serve-recording',
-  'steps',
+  'slow-member',
   'strangers/*',
 ].map((name) => `test/integration/${name}.test.ts`)
 /** Long tests of managed clusters, for which CI has no time. The nightly parts run them with their variants. */
@@ -55,13 +60,21 @@ const MANAGED = ['kinds', 'maelstrom', 'options', 'pbft', 'probe-kinds', 'theory
 )
 /** The one test of real processes that `npm test` runs. */
 const CLUSTER = 'test/integration/sandbox.test.ts'
-/** Real engines, two at a time. */
+/** Real engines. */
 const ENGINES = 'test/integration/engines/*.test.ts'
 /** Real processes on a slow machine. */
 const PATIENT = { environment: 'node', globalSetup: './test/integration/support/bundle.ts' } as const
+/** Loading the console takes longer than most tests, so the files of a worker share its modules. */
+const SHARING = {
+  ...PATIENT,
+  isolate: false,
+  setupFiles: ['./test/phases.ts', './test/integration/support/clean-up.ts'],
+}
+/** Projects with these share their workers. With more, engines miss their own deadlines on two cores. */
+const SIDE_BY_SIDE = { ...SHARING, maxWorkers: 3, sequence: { groupOrder: 1 } }
 
 /** Short files that take long. Vitest starts the largest files first, so these would run last, with idle workers. */
-const SLOW = /\/test\/integration\/guide\.test\.ts$/
+const SLOW = /\/test\/integration\/(guide|steps|engines\/nemesis)\.test\.ts$/
 class SlowFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification): number => (SLOW.test(moduleId) ? 0 : 1)
@@ -150,23 +163,14 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'together',
-          ...PATIENT,
+          ...SIDE_BY_SIDE,
           include: ['test/integration/**/*.test.ts'],
           exclude: [...ALONE, ...MANAGED, CLUSTER, ENGINES],
-          maxWorkers: 3,
-          sequence: { groupOrder: 1 },
         },
       },
       {
         extends: true,
-        test: {
-          name: 'engines',
-          ...PATIENT,
-          include: [ENGINES],
-          hookTimeout: 300_000,
-          maxWorkers: 2,
-          sequence: { groupOrder: 4 },
-        },
+        test: { name: 'engines', ...SIDE_BY_SIDE, include: [ENGINES], exclude: ALONE, hookTimeout: 300_000 },
       },
       {
         extends: true,
@@ -213,7 +217,7 @@ export default defineConfig({
       // Real clusters share two cores with what they are asked.
       {
         extends: true,
-        test: { name: 'integration', ...PATIENT, include: ALONE, maxWorkers: 1, sequence: { groupOrder: 2 } },
+        test: { name: 'integration', ...SHARING, include: ALONE, maxWorkers: 1, sequence: { groupOrder: 2 } },
       },
     ],
   },

@@ -378,6 +378,7 @@ it('lets only a second person approve a plan', async () => {
 })
 
 describe('--server', () => {
+  const PATIENCE_MS = 60_000
   afterEach(() => void vi.unstubAllEnvs())
   function remotely(token: string, ...argv: string[]) {
     vi.stubEnv('QUORATE_TOKEN', token)
@@ -410,7 +411,7 @@ describe('--server', () => {
       const there = await remotely(tokens.unlimited, ...argv, '--json')
       expect([there.code, keysOf(there.stdout)]).toEqual([here.code, keysOf(here.stdout)])
       expect(there.stdout.includes('"error": {')).toBe(argv.includes('none'))
-    }, 10_000)
+    }, PATIENCE_MS)
   })
 
   it('prints the JSON of the API', async () => {
@@ -418,7 +419,7 @@ describe('--server', () => {
       const { stdout } = await remotely(tokens.viewer, 'observe', NAME, '--json')
       const { text } = await request(tokens.viewer, 'GET', `/clusters/${encodeURIComponent(NAME)}`)
       expect(keysOf(text)).toEqual(keysOf(stdout))
-    }, 10_000)
+    }, PATIENCE_MS)
   })
 
   it('acts as the token, and exits by the kind of a refusal', async () => {

@@ -1,14 +1,11 @@
 /** From what people have at hand to an attached cluster, on real engines. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { POLL_TIMEOUT_MS } from '#console/engines/limits'
 import { startRedis } from './engines/support/lone-redis'
 import { installed, PATIENCE_MS, Servers } from './engines/support/servers'
 import { runHere } from './support/command-here'
 import { momentOf, startConsole, value } from './support/console'
 import { EtcdTestCluster, etcdInstalled, makeCertificates } from './support/etcd-cluster'
 import { temporaryFolder } from './support/folders'
-import { serveSlowRelay } from './support/mock-servers'
 import { until } from './support/until'
 
 const PASSWORD = 'canary-51c9'
@@ -101,17 +98,6 @@ describe.skipIf(!installed('redis-server', 'redis-server') || !etcdInstalled())(
       error: { message: 'The pasted password has expired.' },
     })
     expect(JSON.stringify([first, second, attached, logged])).not.toContain(PASSWORD)
-  })
-
-  it('a member that turns slow after the connection test is still identified at once', async () => {
-    const { client } = await startConsole()
-    const { host } = await serveSlowRelay(at.open, async () => {
-      const hasPassedTest = value(await client.call('clusters.list', {})).length > 0
-      if (hasPassedTest) await sleep(POLL_TIMEOUT_MS + 500)
-    })
-    const target = { engine: 'redis', endpoints: [host], tls: null, auth: null }
-    const { id } = value(await client.call('engines.attach', { name: 'slow', target }, { timeoutMs: PATIENCE_MS }))
-    expect((await momentOf(client, id)).observations).toMatchObject([{ reachability: 'ok' }])
   })
 
   it('a patronictl.yaml that names only the store leads to the members', async () => {

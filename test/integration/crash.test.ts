@@ -72,7 +72,7 @@ describe.each([
     TIMEOUT_MS,
   )
 
-  test(
+  furtherTest(
     'all members killed at once, again and again',
     async () => {
       const cluster = await testCluster(size, { protocol })

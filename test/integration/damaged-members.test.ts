@@ -6,7 +6,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import path from 'node:path'
 import { expect, test } from 'vitest'
 import type { ConsoleClient } from '#wire/client'
-import { variants } from '../variants'
+import { ALL_VARIANTS, variants } from '../variants'
 import {
   clientOn,
   createCluster,
@@ -115,35 +115,38 @@ test.each(variants('raft', 'paxos'))(
   },
 )
 
-test('a damaged member of PBFT comes back under its own name, and votes once it cannot contradict what it forgot', async () => {
-  const { client } = await startConsole()
-  const { id } = await createCluster(client, 4, 'Story', 'pbft')
-  const operations = await clientOn(client, id)
-  const before = await written(operations, 60)
-  // The primary, in a group that nobody asks anything: no view would end by itself.
-  await damage(client, id, 'n1')
-  expect(await untilDamaged(client, id)).toMatchObject({
-    margin: { agreeing: 3, canLose: 0 },
-    sentence: { rest: [{}, { parameters: { troubleKey: 'trouble.damaged' } }] },
-  })
-  const refill = () => client.call('sandbox.member', { clusterId: id, change: { kind: 'refill', nodeId: 'n1' } })
-  expect(value(await refill())).toEqual({ nodeId: 'n1' })
-  await until('it says that it is refilled', 30_000, async () => {
-    const each = await derivationOf(client, id)
-    expect(each.state).not.toBe('quorate')
-    // The view change can last as long as the rebuild, and the summary then reports the election.
-    const isReported =
-      each.state === 'no-quorum' || each.sentence.rest?.at(-1)?.parameters['troubleKey'] === 'trouble.refill'
-    return isReported && each.topology.nodes.find((node) => node.id === 'n1')?.isRefilling === true
-  })
-  const whole = await untilState(client, id, 'quorate', 60_000)
-  expect(whole.margin).toMatchObject({ voters: 4, agreeing: 4, faulty: 0, canLose: 1 })
-  expect(await refill()).toMatchObject({ ok: false, error: { code: 'wrong-state' } })
+test.runIf(ALL_VARIANTS)(
+  'a damaged member of PBFT comes back under its own name, and votes once it cannot contradict what it forgot',
+  async () => {
+    const { client } = await startConsole()
+    const { id } = await createCluster(client, 4, 'Story', 'pbft')
+    const operations = await clientOn(client, id)
+    const before = await written(operations, 60)
+    // The primary, in a group that nobody asks anything: no view would end by itself.
+    await damage(client, id, 'n1')
+    expect(await untilDamaged(client, id)).toMatchObject({
+      margin: { agreeing: 3, canLose: 0 },
+      sentence: { rest: [{}, { parameters: { troubleKey: 'trouble.damaged' } }] },
+    })
+    const refill = () => client.call('sandbox.member', { clusterId: id, change: { kind: 'refill', nodeId: 'n1' } })
+    expect(value(await refill())).toEqual({ nodeId: 'n1' })
+    await until('it says that it is refilled', 30_000, async () => {
+      const each = await derivationOf(client, id)
+      expect(each.state).not.toBe('quorate')
+      // The view change can last as long as the rebuild, and the summary then reports the election.
+      const isReported =
+        each.state === 'no-quorum' || each.sentence.rest?.at(-1)?.parameters['troubleKey'] === 'trouble.refill'
+      return isReported && each.topology.nodes.find((node) => node.id === 'n1')?.isRefilling === true
+    })
+    const whole = await untilState(client, id, 'quorate', 60_000)
+    expect(whole.margin).toMatchObject({ voters: 4, agreeing: 4, faulty: 0, canLose: 1 })
+    expect(await refill()).toMatchObject({ ok: false, error: { code: 'wrong-state' } })
 
-  // From now on it is one of the three that it takes.
-  value(await client.call('sandbox.node', { clusterId: id, nodeId: 'n2', action: 'kill' }))
-  await expectKept([before, await written(operations, 60, 'w1')])
-})
+    // From now on it is one of the three that it takes.
+    value(await client.call('sandbox.node', { clusterId: id, nodeId: 'n2', action: 'kill' }))
+    await expectKept([before, await written(operations, 60, 'w1')])
+  },
+)
 
 test('a member whose folder is gone is no new member: it has forgotten how it voted', async () => {
   const { client } = await startConsole()

@@ -6,6 +6,7 @@ import path from 'node:path'
 import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { defaultDataDirectory } from '#console/platform/data-directory/default-data-directory'
+import { ALL_VARIANTS } from '../variants'
 import { commandsOf, GUIDE_PAGES } from '../docs/markdown'
 import { built } from './support/built'
 import { etcdInstalled, EtcdTestCluster } from './support/etcd-cluster'
@@ -21,6 +22,8 @@ const TIMEOUT_MS = 60_000
  */
 const NOT_RUN =
   /\b(db\d|db\/pg|etcd2|cache|billing|shop|patroni-demo|west|hosts|serve|discovery|publish|freeze|check quorate\.yaml|PLAN_ID)\b|\.example[:/]/
+/** These take longer than all other pages, and other tests cover their commands. */
+const NIGHTLY_PAGES = /\/(managed-clusters|sandbox)\.md$/
 /** A reader repeats these until the cluster has settled, as does the test. */
 const REPEATABLE = /^quorate (status|observe)\b/
 /** Placeholders for IDs, and the list in which a reader finds each. */
@@ -63,7 +66,7 @@ test.skipIf(!etcdInstalled())('the commands of the guide work', { timeout: 600_0
         .some((line) => line.includes('"alertname":"node-failed"') && line.includes(`"status":"${status}"`)),
     )
 
-  for (const page of GUIDE_PAGES) {
+  for (const page of GUIDE_PAGES.filter((each) => ALL_VARIANTS || !NIGHTLY_PAGES.test(each))) {
     for (const command of commandsOf(page).filter((each) => !NOT_RUN.test(each))) {
       const expected = Number(/# exits (\d)/.exec(command)?.[1] ?? 0)
       // The guide tells the reader to wait for the alert.

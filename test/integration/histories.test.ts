@@ -181,8 +181,8 @@ async function run(
   return { ...(await clients.end()), told }
 }
 
-/** Between them, these have each protocol, pinned clients and leases. */
-const IN_CI = ['raft', 'paxos-pinned-lease', 'pbft']
+/** Between them, these have both kinds of fault model, pinned clients and leases. */
+const IN_CI = ['paxos-pinned-lease', 'pbft']
 
 test.each(CASES.filter(({ name }) => ALL_VARIANTS || IN_CI.includes(name)))(
   '$name: under faults of every kind, what clients were told is linearizable',

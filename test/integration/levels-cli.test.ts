@@ -3,7 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { quorate, run } from './support/quorate'
+import { runHere as run } from './support/command-here'
+import { quorate } from './support/quorate'
 import { until } from './support/until'
 
 const PATIENCE_MS = 90_000

@@ -11,7 +11,7 @@ import { encodeConfiguration } from '#managed/core/raft/configuration-codec'
 import { withRetries } from '#console/managed/control-requests'
 import { createClient, write } from '#managed/runtime/client'
 import type { ConsoleClient } from '#wire/client'
-import { variants } from '../variants'
+import { ALL_VARIANTS, variants } from '../variants'
 import { credentialsIn } from './support/agent-process'
 import {
   clientOn,
@@ -174,7 +174,7 @@ describe.each(variants('raft', 'paxos'))('a cluster of %s under load', (protocol
     ])
   })
 
-  test('hands its leadership to a member by name, and loses nothing', async () => {
+  test.runIf(ALL_VARIANTS)('hands its leadership to a member by name, and loses nothing', async () => {
     const { client } = await startCalmConsole()
     const { id, leader: before } = await createCluster(client, 3, 'Story', protocol)
     const writers = await startWriters(await clientOn(client, id))
@@ -309,68 +309,74 @@ test.each(variants('paxos', 'raft'))(
   },
 )
 
-test('a PBFT cluster of the console: a liar is a fault in force, seen by the others, counted as lost, and undone', async () => {
-  const data = temporaryFolder()
-  // Only a primary's equivocation leaves proof, so no timeout may change the view before it lies.
-  const { client, logged } = await startCalmConsole(data)
-  const { id, engine } = await createCluster(client, 4, 'Generals', 'pbft')
-  expect(engine).toBe('PBFT')
-  const quorate = await untilState(client, id, 'quorate')
-  expect(quorate).toMatchObject({ margin: { agreeing: 4, voters: 4, canLose: 1 }, fence: { value: { kind: 'view' } } })
-  const writers = await startWriters(await clientOn(client, id))
-  await progress(writers, 20)
-  const loads: LoadState[] = []
-  client.open('load.watch', { clusterId: id }, (state) => void loads.push(state))
-  value(
-    await client.call('load.start', { clusterId: id, settings: { ...LOAD_DEFAULTS, clients: 2, ratePerSecond: 20 } }),
-  )
-  const primary = leaderOf(await untilState(client, id, 'quorate'))
-  value(await client.call('sandbox.lie', { clusterId: id, nodeId: primary, behaviour: 'equivocate' }))
-  expect((await stateOf(client, id)).faults).toMatchObject([
-    { fault: { kind: 'lying', nodeId: primary, lie: 'equivocate' } },
-  ])
-  const risky = await until('the others say so', 30_000, async () => {
-    const each = await derivationOf(client, id)
-    return each.issues.some(({ code }) => code === 'misbehaviour') && each.margin.canLose === 0 ? each : undefined
-  })
-  expect(risky.issues.find(({ code }) => code === 'misbehaviour')).toMatchObject({
-    nodeId: primary,
-    severity: 'critical',
-  })
-  expect(risky.issues.find(({ code }) => code === 'misbehaviour')?.by).not.toContain(primary)
-  expect(risky.margin).toMatchObject({ voters: 4, needed: 3, canLose: 0 })
-  await progress(writers, 20)
-  const told = await until('lies that the load generator outvoted', 30_000, () =>
-    loads.findLast(({ totals }) => totals.outvoted > 0 && totals.completed > 0),
-  )
-  expect(told.totals.errors).toBe(0)
-  value(await client.call('load.stop', { clusterId: id }))
-  value(await client.call('sandbox.removeFault', { clusterId: id, faultId: `lie:${primary}` }))
-  expect((await stateOf(client, id)).faults).toEqual([])
-  await progress(writers, 20)
-  // What is proved of it stays until an operator says otherwise. Its last lies may contradict its first honest words.
-  await untilState(client, id, 'at-risk')
-  expect((await stateOf(client, id)).proven).toEqual([primary])
-  await until('it to be trusted again', 60_000, async () => {
-    if ((await stateOf(client, id)).proven !== undefined)
-      value(await client.call('sandbox.trust', { clusterId: id, nodeId: primary }))
-    return (await derivationOf(client, id)).state === 'quorate'
-  })
-  await expectAgreed(client, id, writers)
-  // The keys stay where they are.
-  const { nodes, clientKeyFile = 'none' } = await stateOf(client, id)
-  const files = [...nodes.map(({ directory }) => path.join(directory, 'signing-key.pem')), clientKeyFile]
-  const secrets = files.map((file) => readFileSync(file, 'utf8'))
-  expect(files.map((file) => statSync(file).mode & 0o777)).toEqual([0o600, 0o600, 0o600, 0o600, 0o600])
-  const shown = [
-    ...logged,
-    JSON.stringify(await stateOf(client, id)),
-    readFileSync(path.join(data, 'sandboxes', id, 'cluster.json'), 'utf8'),
-  ].join('\n')
-  for (const secret of secrets) expect(shown).not.toContain(secret.split('\n')[1] ?? 'no key')
-  expect(
-    (await momentOf(client, id)).observations.every(({ groups }) =>
-      groups.every(({ fence }) => !isUnknown(fence) && fence.kind === 'view'),
-    ),
-  ).toBe(true)
-})
+test.runIf(ALL_VARIANTS)(
+  'a PBFT cluster of the console: a liar is a fault in force, seen by the others, counted as lost, and undone',
+  async () => {
+    const data = temporaryFolder()
+    // Only a primary's equivocation leaves proof, so no timeout may change the view before it lies.
+    const { client, logged } = await startCalmConsole(data)
+    const { id, engine } = await createCluster(client, 4, 'Generals', 'pbft')
+    expect(engine).toBe('PBFT')
+    const quorate = await untilState(client, id, 'quorate')
+    expect(quorate).toMatchObject({
+      margin: { agreeing: 4, voters: 4, canLose: 1 },
+      fence: { value: { kind: 'view' } },
+    })
+    const writers = await startWriters(await clientOn(client, id))
+    await progress(writers, 20)
+    const loads: LoadState[] = []
+    client.open('load.watch', { clusterId: id }, (state) => void loads.push(state))
+    value(
+      await client.call('load.start', { clusterId: id, settings: { ...LOAD_DEFAULTS, clients: 2, ratePerSecond: 20 } }),
+    )
+    const primary = leaderOf(await untilState(client, id, 'quorate'))
+    value(await client.call('sandbox.lie', { clusterId: id, nodeId: primary, behaviour: 'equivocate' }))
+    expect((await stateOf(client, id)).faults).toMatchObject([
+      { fault: { kind: 'lying', nodeId: primary, lie: 'equivocate' } },
+    ])
+    const risky = await until('the others say so', 30_000, async () => {
+      const each = await derivationOf(client, id)
+      return each.issues.some(({ code }) => code === 'misbehaviour') && each.margin.canLose === 0 ? each : undefined
+    })
+    expect(risky.issues.find(({ code }) => code === 'misbehaviour')).toMatchObject({
+      nodeId: primary,
+      severity: 'critical',
+    })
+    expect(risky.issues.find(({ code }) => code === 'misbehaviour')?.by).not.toContain(primary)
+    expect(risky.margin).toMatchObject({ voters: 4, needed: 3, canLose: 0 })
+    await progress(writers, 20)
+    const told = await until('lies that the load generator outvoted', 30_000, () =>
+      loads.findLast(({ totals }) => totals.outvoted > 0 && totals.completed > 0),
+    )
+    expect(told.totals.errors).toBe(0)
+    value(await client.call('load.stop', { clusterId: id }))
+    value(await client.call('sandbox.removeFault', { clusterId: id, faultId: `lie:${primary}` }))
+    expect((await stateOf(client, id)).faults).toEqual([])
+    await progress(writers, 20)
+    // What is proved of it stays until an operator says otherwise. Its last lies may contradict its first honest words.
+    await untilState(client, id, 'at-risk')
+    expect((await stateOf(client, id)).proven).toEqual([primary])
+    await until('it to be trusted again', 60_000, async () => {
+      if ((await stateOf(client, id)).proven !== undefined)
+        value(await client.call('sandbox.trust', { clusterId: id, nodeId: primary }))
+      return (await derivationOf(client, id)).state === 'quorate'
+    })
+    await expectAgreed(client, id, writers)
+    // The keys stay where they are.
+    const { nodes, clientKeyFile = 'none' } = await stateOf(client, id)
+    const files = [...nodes.map(({ directory }) => path.join(directory, 'signing-key.pem')), clientKeyFile]
+    const secrets = files.map((file) => readFileSync(file, 'utf8'))
+    expect(files.map((file) => statSync(file).mode & 0o777)).toEqual([0o600, 0o600, 0o600, 0o600, 0o600])
+    const shown = [
+      ...logged,
+      JSON.stringify(await stateOf(client, id)),
+      readFileSync(path.join(data, 'sandboxes', id, 'cluster.json'), 'utf8'),
+    ].join('\n')
+    for (const secret of secrets) expect(shown).not.toContain(secret.split('\n')[1] ?? 'no key')
+    expect(
+      (await momentOf(client, id)).observations.every(({ groups }) =>
+        groups.every(({ fence }) => !isUnknown(fence) && fence.kind === 'view'),
+      ),
+    ).toBe(true)
+  },
+)

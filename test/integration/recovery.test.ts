@@ -3,7 +3,7 @@
  */
 import { expect, test } from 'vitest'
 import type { ConsoleClient } from '#wire/client'
-import { variants } from '../variants'
+import { ALL_VARIANTS, variants } from '../variants'
 import {
   clientOn,
   createCluster,
@@ -67,7 +67,7 @@ test.each(variants('paxos', 'raft'))(
   },
 )
 
-test.each(variants('raft', 'paxos'))(
+test.runIf(ALL_VARIANTS).each(['raft', 'paxos'] as const)(
   '%s: whoever was to go on is killed meanwhile, and it is done again',
   async (protocol) => {
     const { client } = await startConsole()

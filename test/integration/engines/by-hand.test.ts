@@ -2,6 +2,7 @@
 import { appendFileSync } from 'node:fs'
 import { onTestFinished, test } from 'vitest'
 import { installMariadb } from '#test/recipes/mysql-family'
+import { ALL_VARIANTS } from '../../variants'
 import { freePorts } from '../support/ports'
 import { until } from '../support/until'
 import { expectCommandsWork, type Server } from './support/by-hand'
@@ -61,64 +62,67 @@ test.skipIf(!installed('postgresql', program('postgres')))('PostgreSQL takes the
   )
 })
 
-test.skipIf(!installed('redis-server', 'redis-server', 'redis-cli'))('Redis takes the printed commands', async () => {
-  const servers = new Servers('redis')
-  onTestFinished(() => servers.close())
-  const [port, binDir] = [String((await freePorts(1))[0]), chosenPrograms('redis-server')]
-  const file = servers.file('redis.conf', `port ${port}\nbind 127.0.0.1\n`)
-  const cli = (input: string): Promise<string> =>
-    servers.run(['sh', '-c', `printf '%s\\n' "$0" | redis-cli -p ${port} --raw`, input])
-  async function start(): Promise<void> {
-    servers.start('redis', [binDir === null ? 'redis-server' : `${binDir}/redis-server`, file])
-    await until(
-      'Redis to answer',
-      PATIENCE_MS,
-      async () => (await cli('PING').catch(() => '')) === 'PONG',
-      () => servers.logOf('redis'),
+test.runIf(ALL_VARIANTS && installed('redis-server', 'redis-server', 'redis-cli'))(
+  'Redis takes the printed commands',
+  async () => {
+    const servers = new Servers('redis')
+    onTestFinished(() => servers.close())
+    const [port, binDir] = [String((await freePorts(1))[0]), chosenPrograms('redis-server')]
+    const file = servers.file('redis.conf', `port ${port}\nbind 127.0.0.1\n`)
+    const cli = (input: string): Promise<string> =>
+      servers.run(['sh', '-c', `printf '%s\\n' "$0" | redis-cli -p ${port} --raw`, input])
+    async function start(): Promise<void> {
+      servers.start('redis', [binDir === null ? 'redis-server' : `${binDir}/redis-server`, file])
+      await until(
+        'Redis to answer',
+        PATIENCE_MS,
+        async () => (await cli('PING').catch(() => '')) === 'PONG',
+        () => servers.logOf('redis'),
+      )
+    }
+    await start()
+    const server: Server = {
+      target: { engine: 'redis', endpoints: [`127.0.0.1:${port}`], tls: null, auth: null },
+      async run(command) {
+        const reply = await cli(command)
+        if (reply !== 'OK') throw new Error(reply)
+      },
+      save: (line) => appendFileSync(file, `${line}\n`),
+      restart: () => servers.kill('redis').then(start),
+      show: async (name) => (await cli(`CONFIG GET ${name}`)).split('\n')[1] ?? '',
+    }
+    await expectCommandsWork(
+      server,
+      [
+        ['masterauth=hunter2', 'hunter2', 'secret'],
+        ['bind=127.0.0.1 127.0.0.2', '127.0.0.1 127.0.0.2'],
+        ['dbfilename=my "dump".rdb', 'my "dump".rdb', 'restart'],
+        ['masteruser=copier', 'copier'],
+        ['tls-protocols=TLSv1.2 TLSv1.3', 'TLSv1.2 TLSv1.3'],
+        ['databases=4', '4', 'restart'],
+        ['save=900 1 300 10', '900 1 300 10'],
+        ['appendfsync=no', 'no'],
+        ['replica-read-only=no', 'no'],
+        ['timeout=20', '20'],
+        ['replica-priority=7', '7'],
+        ['maxmemory-clients=1gb', '1073741824'],
+        ['oom-score-adj-values=1 2 3', '1 2 3'],
+        ['rdbchecksum=no', 'no', 'restart'],
+        ['ignore-warnings=""', ''],
+        ['key-load-delay=1', '1'],
+        // It would be planned with host access.
+        ['maxmemory=1gb', '1073741824'],
+      ],
+      [
+        ['maxmemroy=1gb', 'has no setting maxmemroy. Did you mean maxmemory?'],
+        ['paralel-syncs=2', 'has no setting paralel-syncs. Did you mean parallel-syncs?'],
+        ['requirpass=hunter2', 'has no setting requirpass. Did you mean requirepass?'],
+      ],
     )
-  }
-  await start()
-  const server: Server = {
-    target: { engine: 'redis', endpoints: [`127.0.0.1:${port}`], tls: null, auth: null },
-    async run(command) {
-      const reply = await cli(command)
-      if (reply !== 'OK') throw new Error(reply)
-    },
-    save: (line) => appendFileSync(file, `${line}\n`),
-    restart: () => servers.kill('redis').then(start),
-    show: async (name) => (await cli(`CONFIG GET ${name}`)).split('\n')[1] ?? '',
-  }
-  await expectCommandsWork(
-    server,
-    [
-      ['masterauth=hunter2', 'hunter2', 'secret'],
-      ['bind=127.0.0.1 127.0.0.2', '127.0.0.1 127.0.0.2'],
-      ['dbfilename=my "dump".rdb', 'my "dump".rdb', 'restart'],
-      ['masteruser=copier', 'copier'],
-      ['tls-protocols=TLSv1.2 TLSv1.3', 'TLSv1.2 TLSv1.3'],
-      ['databases=4', '4', 'restart'],
-      ['save=900 1 300 10', '900 1 300 10'],
-      ['appendfsync=no', 'no'],
-      ['replica-read-only=no', 'no'],
-      ['timeout=20', '20'],
-      ['replica-priority=7', '7'],
-      ['maxmemory-clients=1gb', '1073741824'],
-      ['oom-score-adj-values=1 2 3', '1 2 3'],
-      ['rdbchecksum=no', 'no', 'restart'],
-      ['ignore-warnings=""', ''],
-      ['key-load-delay=1', '1'],
-      // It would be planned with host access.
-      ['maxmemory=1gb', '1073741824'],
-    ],
-    [
-      ['maxmemroy=1gb', 'has no setting maxmemroy. Did you mean maxmemory?'],
-      ['paralel-syncs=2', 'has no setting paralel-syncs. Did you mean parallel-syncs?'],
-      ['requirpass=hunter2', 'has no setting requirpass. Did you mean requirepass?'],
-    ],
-  )
-})
+  },
+)
 
-test.skipIf(!hasMariadb())('MariaDB takes the printed commands', async () => {
+test.runIf(ALL_VARIANTS && hasMariadb())('MariaDB takes the printed commands', async () => {
   const server = await loneServer({
     engine: 'mariadb',
     server: 'mariadbd',

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { isUnknown, positionLabel } from '#core/observation'
+import { ALL_VARIANTS } from '../../variants'
 import { hasMariadb, MariadbCluster, NUMBERS } from './support/mariadb'
 import { watch, type Seen } from './support/watched'
 
@@ -81,7 +82,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
   })
 })
 
-test.skipIf(!hasMariadb())(
+test.runIf(ALL_VARIANTS && hasMariadb())(
   'a replica that its primary has passed again after RESET MASTER has no known lag',
   async () => {
     const cluster = await MariadbCluster.start()

@@ -1,5 +1,6 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { knownOr, type GroupObservation } from '#core/observation'
+import { ALL_VARIANTS } from '../../variants'
 import { value } from '../support/console'
 import { hasRabbitMq, IS_CURRENT, NODES, RabbitMq } from './support/rabbitmq'
 import { keepWriting } from './support/timed-writer'
@@ -21,24 +22,27 @@ function statusOf(seen: Seen, node: string) {
 }
 
 describe.skipIf(!hasRabbitMq())('RabbitMQ', () => {
-  test('a console attaches after a queue has lost its consumer, beside one that never had any', async () => {
-    const cluster = await RabbitMq.start()
-    onTestFinished(() => cluster.close())
-    await cluster.declare('/', 'archive')
-    await (await cluster.hold(FIRST, '/')).hoard('orders')
-    await cluster.publish(FIRST, '/', 'orders')
-    const statistics = async () => (await cluster.api('GET', 'queues/%2F/orders')) as object
-    await expect.poll(statistics, { timeout: 30_000 }).toMatchObject({ message_stats: { deliver: 1 } })
-    cluster.release()
-    const publisher = await cluster.hold(FIRST, '/')
-    const publish = () => publisher.publish('orders', 'x').then(() => publisher.publish('archive', 'x'))
-    for (let count = 0; count < 300; count += 1) await publish()
-    keepWriting(publish, 500)
+  test.runIf(ALL_VARIANTS)(
+    'a console attaches after a queue has lost its consumer, beside one that never had any',
+    async () => {
+      const cluster = await RabbitMq.start()
+      onTestFinished(() => cluster.close())
+      await cluster.declare('/', 'archive')
+      await (await cluster.hold(FIRST, '/')).hoard('orders')
+      await cluster.publish(FIRST, '/', 'orders')
+      const statistics = async () => (await cluster.api('GET', 'queues/%2F/orders')) as object
+      await expect.poll(statistics, { timeout: 30_000 }).toMatchObject({ message_stats: { deliver: 1 } })
+      cluster.release()
+      const publisher = await cluster.hold(FIRST, '/')
+      const publish = () => publisher.publish('orders', 'x').then(() => publisher.publish('archive', 'x'))
+      for (let count = 0; count < 300; count += 1) await publish()
+      keepWriting(publish, 500)
 
-    const { derivation } = await (await watch(cluster.target())).untilFiring('rabbitmq.consumers-lost')
-    const issue = derivation.issues.find(({ code }) => code === 'rabbitmq.consumers-lost')
-    expect(JSON.stringify(issue)).toMatch(/^(?!.*archive).*orders/)
-  })
+      const { derivation } = await (await watch(cluster.target())).untilFiring('rabbitmq.consumers-lost')
+      const issue = derivation.issues.find(({ code }) => code === 'rabbitmq.consumers-lost')
+      expect(JSON.stringify(issue)).toMatch(/^(?!.*archive).*orders/)
+    },
+  )
 
   test('one address shows every queue as each node has it; a node hangs and comes back; the leader is killed', async () => {
     const cluster = await RabbitMq.start()

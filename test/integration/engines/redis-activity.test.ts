@@ -1,5 +1,6 @@
 /** What Activity shows of a real Redis, beside clients that time themselves. */
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { ALL_VARIANTS } from '../../variants'
 import { ADMIN_PASSWORD, freeNames, redisInstalled, RedisServers, targetAt } from './support/redis-servers'
 import { idAt } from './support/redis-seen'
 import { connectTo } from './support/redis-store'
@@ -24,7 +25,7 @@ async function start() {
 }
 
 describe.skipIf(!redisInstalled())('the activity of Redis', () => {
-  test('writes wait behind scripts, and then for a replica', async () => {
+  test('writes wait behind scripts, and at night also for a replica', async () => {
     const { redis, replica, connect, watched } = await start()
     const [shop, report, worker] = await Promise.all([connect('shop'), connect('report'), connect('worker')])
     const faults = { isScripted: false, waitsFor: 0 }
@@ -44,6 +45,7 @@ describe.skipIf(!redisInstalled())('the activity of Redis', () => {
 
     faults.isScripted = true
     await expectSlowdown(watched, latencySince, 'own')
+    if (!ALL_VARIANTS) return
 
     Object.assign(faults, { isScripted: false, waitsFor: 1 })
     const standbyIds = [idAt(await watched.see(), replica)]
@@ -52,7 +54,7 @@ describe.skipIf(!redisInstalled())('the activity of Redis', () => {
     redis.resume(replica)
   })
 
-  test('a client writes to the replica', async () => {
+  test.runIf(ALL_VARIANTS)('a client writes to the replica', async () => {
     const { replica, connect, watched } = await start()
     const [stray, reader] = await Promise.all([connect('stray', replica), connect('reader', replica)])
     const fromMs = Date.now()
@@ -63,7 +65,7 @@ describe.skipIf(!redisInstalled())('the activity of Redis', () => {
     expect(clients?.filter(({ writing }) => writing === 'rejected')).toMatchObject([{ application: 'stray' }])
   })
 
-  test('a flushed script is not loaded again', async () => {
+  test.runIf(ALL_VARIANTS)('a flushed script is not loaded again', async () => {
     const { redis, primary, connect, watched } = await start()
     const shop = await connect('shop')
     const digest = await redis.cli(primary, 'script', 'load', "return redis.call('incr', KEYS[1])")

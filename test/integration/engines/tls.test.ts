@@ -5,6 +5,7 @@ import path from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { describeCertificate, judgeHandshake, type Handshake } from '#console/engines/connection/certificate'
 import { TlsTrust, trustedPartOf } from '#console/engines/connection/tls-trust'
+import { variants } from '../../variants'
 import { runHere } from '../support/command-here'
 import { value } from '../support/console'
 import { newAuthority, type Identity } from './support/authority'
@@ -126,19 +127,22 @@ describe.skipIf(!installed('postgresql openssl', program('postgres'), 'openssl')
     await watched.untilTrusted()
   })
 
-  test.each([true, false])('an upgrade watches a near expiry only if that was watched before: %s', async (hadTls) => {
-    const [{ server }, identity] = [await startPostgres(), newAuthority('CA').issue({ days: 10 })]
-    if (hadTls) await server.show(identity)
-    const watched = await watchTls(server)
-    await watched.untilTrusted(hadTls)
-    await watched.restart(async () => {
-      const file = path.join(watched.dataDirectory, 'clusters.json')
-      const withoutTrust = (key: string, part: unknown) => (key === 'trust' ? undefined : part)
-      writeFileSync(file, JSON.stringify(JSON.parse(readFileSync(file, 'utf8'), withoutTrust)))
-      await server.show(identity)
-    })
-    expect(Number.isFinite((await watched.untilTrusted()).vitals['certificate-ends-at'])).toBe(hadTls)
-  })
+  test.each(variants(true, false))(
+    'an upgrade watches a near expiry only if that was watched before: %s',
+    async (hadTls) => {
+      const [{ server }, identity] = [await startPostgres(), newAuthority('CA').issue({ days: 10 })]
+      if (hadTls) await server.show(identity)
+      const watched = await watchTls(server)
+      await watched.untilTrusted(hadTls)
+      await watched.restart(async () => {
+        const file = path.join(watched.dataDirectory, 'clusters.json')
+        const withoutTrust = (key: string, part: unknown) => (key === 'trust' ? undefined : part)
+        writeFileSync(file, JSON.stringify(JSON.parse(readFileSync(file, 'utf8'), withoutTrust)))
+        await server.show(identity)
+      })
+      expect(Number.isFinite((await watched.untilTrusted()).vitals['certificate-ends-at'])).toBe(hadTls)
+    },
+  )
 
   test('a login that only plaintext has ever accepted stays so, with a finding', async () => {
     const PLAINTEXT_ONLY = 'hostnossl all all 127.0.0.0/8 scram-sha-256'

@@ -135,52 +135,57 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
     expect(judgement.title).toMatchObject({ key: 'title.failover.from', parameters: { from: leader } })
   })
 
-  it('a host that is started anew comes back with its member; a console knows why it was away, also one that comes later', async () => {
-    const hosts = startHosts(3, 1)
-    const data = temporaryFolder()
-    const serve = await startServe(['--data', data, '--no-sandbox-cluster'])
-    const client = clientOf(serve.url)
-    const { id: clusterId } = value(
-      await client.call('sandbox.create', {
-        name: 'west',
-        nodes: 3,
-        hosts: HOSTS.map((name) => ({ name })),
-        sshConfig: hosts.config,
-      }),
-    )
-    await untilState(client, clusterId, 'quorate')
-    hosts.act('stop', 'host2')
-    await untilState(client, clusterId, 'at-risk', 30_000)
-    await expect
-      .poll(async () => (await momentOf(client, clusterId)).observations.find(({ nodeId }) => nodeId === 'n2')?.reason)
-      .toContain('host2')
-    await until(
-      'its member no longer to count as running',
-      30_000,
-      async () => (await stateOf(client, clusterId)).nodes[1]?.state === 'unknown',
-    )
-    hosts.act('start', 'host2')
-    await untilState(client, clusterId, 'quorate', 40_000)
-    await expect
-      .poll(async () => JSON.stringify(await eventsOf(client, { clusterId, nodeIds: ['n2'] })))
-      .toContain('host2')
+  it.runIf(ALL_VARIANTS)(
+    'a host that is started anew comes back with its member; a console knows why it was away, also one that comes later',
+    async () => {
+      const hosts = startHosts(3, 1)
+      const data = temporaryFolder()
+      const serve = await startServe(['--data', data, '--no-sandbox-cluster'])
+      const client = clientOf(serve.url)
+      const { id: clusterId } = value(
+        await client.call('sandbox.create', {
+          name: 'west',
+          nodes: 3,
+          hosts: HOSTS.map((name) => ({ name })),
+          sshConfig: hosts.config,
+        }),
+      )
+      await untilState(client, clusterId, 'quorate')
+      hosts.act('stop', 'host2')
+      await untilState(client, clusterId, 'at-risk', 30_000)
+      await expect
+        .poll(
+          async () => (await momentOf(client, clusterId)).observations.find(({ nodeId }) => nodeId === 'n2')?.reason,
+        )
+        .toContain('host2')
+      await until(
+        'its member no longer to count as running',
+        30_000,
+        async () => (await stateOf(client, clusterId)).nodes[1]?.state === 'unknown',
+      )
+      hosts.act('start', 'host2')
+      await untilState(client, clusterId, 'quorate', 40_000)
+      await expect
+        .poll(async () => JSON.stringify(await eventsOf(client, { clusterId, nodeIds: ['n2'] })))
+        .toContain('host2')
 
-    serve.process.kill('SIGKILL')
-    await serve.exit
-    hosts.reboot('host3')
-    // Looking tells why, and starts nothing.
-    await expect
-      .poll(async () => (await run('observe', 'west', '--data', data)).stdout, { timeout: 60_000 })
-      .toContain('host3 was restarted.')
-    expect(hosts.processes('host3').filter((each) => each.endsWith('agent.js'))).toEqual([])
-    const fromMs = Date.now()
-    const { client: later } = await startConsole(data)
-    await untilState(later, clusterId, 'quorate')
-    await expect
-      .poll(async () => JSON.stringify(await eventsOf(later, { clusterId, fromMs, nodeIds: ['n3'] })))
-      .toContain('host3 was restarted.')
-    value(await later.call('sandbox.delete', { clusterId, name: 'west' }))
-  })
+      serve.process.kill('SIGKILL')
+      await serve.exit
+      hosts.reboot('host3')
+      // Looking tells why, and starts nothing.
+      await expect
+        .poll(async () => (await run('observe', 'west', '--data', data)).stdout, { timeout: 60_000 })
+        .toContain('host3 was restarted.')
+      expect(hosts.processes('host3').filter((each) => each.endsWith('agent.js'))).toEqual([])
+      const fromMs = Date.now()
+      const { client: later } = await startConsole(data)
+      await untilState(later, clusterId, 'quorate')
+      await expect
+        .poll(async () => JSON.stringify(await eventsOf(later, { clusterId, fromMs, nodeIds: ['n3'] })))
+        .toContain('host3 was restarted.')
+      value(await later.call('sandbox.delete', { clusterId, name: 'west' }))
+    },
+  )
 })
 
 function nextRelease() {

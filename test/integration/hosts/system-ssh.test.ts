@@ -5,6 +5,7 @@ import path from 'node:path'
 import { text } from 'node:stream/consumers'
 import { describe, expect, it } from 'vitest'
 import type { Prompter } from '#main/ssh'
+import { ALL_VARIANTS } from '../../variants'
 import { clientOf, untilState, value } from '../support/console'
 import { temporaryFolder } from '../support/folders'
 import { run } from '../support/quorate'
@@ -134,7 +135,7 @@ describe.skipIf(!mayHaveHosts())("the system's ssh", () => {
     }
   })
 
-  it('carries a whole cluster, and ends with a console that is killed', async () => {
+  it.runIf(ALL_VARIANTS)('carries a whole cluster, and ends with a console that is killed', async () => {
     const hosts = startHosts(1, 1)
     const config = certified(hosts)
     const data = temporaryFolder()

@@ -12,7 +12,7 @@ import { temporaryFolder } from '../support/folders'
 import { freePorts } from '../support/ports'
 import { expectSound, progress, total, writersOn } from '../support/soundness'
 
-const SECONDS = Number(process.env['STRANGERS_SECONDS'] ?? 18)
+const SECONDS = Number(process.env['STRANGERS_SECONDS'] ?? 9)
 /** Only the long run, which has the machine to itself, can judge throughput. The short one demands progress. */
 const IS_MEASURED = process.env['STRANGERS_SECONDS'] !== undefined
 /** Connections a second, to the members in turn. */

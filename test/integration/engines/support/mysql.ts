@@ -1,9 +1,9 @@
 /** Three real MySQL servers on loopback, replicating or in a group, with the users that the docs describe. */
 import { createHash, randomUUID } from 'node:crypto'
-import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { createConnection, type ConnectionOptions } from 'mysql2/promise'
-import { afterAll, expect, onTestFinished } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import type { Login, Target } from '#contract/engines'
 import {
   BOOTSTRAP_GROUP,
@@ -13,6 +13,7 @@ import {
   serveMysql,
   setRecoveryLogin,
 } from '#test/recipes/mysql-family'
+import { built } from '../../support/built'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import type { Firewall } from './firewall'
@@ -44,11 +45,11 @@ export function hasMysql(): boolean {
   return false
 }
 
-/** Initialising takes longer than starting, so the servers of a test file copy one data directory. */
-let template: { readonly servers: Servers; readonly folder: Promise<string> } | undefined
-afterAll(() => template?.servers.close())
+/** Initialising takes longer than starting, so the servers of a worker copy one data directory. */
+let template: Promise<string> | undefined
 
-async function initialise(servers: Servers): Promise<string> {
+/** Returns a folder of the build, which is removed after the run. */
+async function initialise(): Promise<string> {
   const statements = [
     `CREATE USER copier IDENTIFIED BY "${REPLICATION.password}", app IDENTIFIED BY '${APP.password}';`,
     'GRANT REPLICATION SLAVE, CONNECTION_ADMIN, BACKUP_ADMIN, GROUP_REPLICATION_STREAM ON *.* TO copier;',
@@ -56,8 +57,14 @@ async function initialise(servers: Servers): Promise<string> {
     'CREATE TABLE shop.written (id VARCHAR(32) PRIMARY KEY);',
     'GRANT ALL ON shop.* TO app;',
   ]
-  const dataDir = servers.folder('data')
-  await installMysql(servers.place('template'), { dataDir, options: OPTIONS, password: MONITOR.password, statements })
+  const servers = new Servers('mysql-template')
+  const dataDir = path.join(mkdtempSync(path.join(built.directory, 'mysql-')), 'data')
+  await installMysql(servers.place('template'), {
+    dataDir,
+    options: OPTIONS,
+    password: MONITOR.password,
+    statements,
+  }).finally(() => servers.close())
   return dataDir
 }
 
@@ -83,8 +90,7 @@ export class MysqlCluster {
 
   /** It ends with the test, unless `outlivesTest`. */
   static async start(layout: Layout = {}): Promise<MysqlCluster> {
-    const servers = template?.servers ?? new Servers('mysql-template')
-    const folder = await (template ??= { servers, folder: initialise(servers) }).folder
+    const folder = await (template ??= initialise())
     const cluster = new MysqlCluster(await freePorts(3), folder, layout)
     if (!layout.outlivesTest) onTestFinished(() => cluster.close())
     for (const name of cluster.names) await cluster.untilListening(name)
