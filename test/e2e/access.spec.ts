@@ -108,7 +108,9 @@ test('a viewer only looks, and an operator approves the plan of somebody else', 
   await applyPlan(owner)
 })
 
-test('the admin of one cluster changes its rules and silences it, but not the defaults', async ({ quorate }) => {
+test('the admin of one cluster changes its rules and silences it, but not the defaults @variant', async ({
+  quorate,
+}) => {
   await startLocalCluster(quorate.page)
   const token = await command(quorate, 'token', 'create', 'ada', '--role', 'admin', '--cluster', CLUSTER)
   const { page, refusals } = await signIn(quorate.page, token.trim())

@@ -52,7 +52,7 @@ test('a pasted command loses its password, and each failure says what to do', as
   }).toPass()
 })
 
-test('what runs on a host is offered, and attached through that host', async ({ quorate: { page } }) => {
+test('what runs on a host is offered, and attached through that host @variant', async ({ quorate: { page } }) => {
   const host = await startSshHost('unused')
   try {
     await chooseLanguage(page, 'zh-CN')

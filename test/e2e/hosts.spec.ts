@@ -124,7 +124,7 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await removeCluster(page)
 })
 
-test("a host behind a command is asked about once, and reached by the system's ssh; its cluster is taken up and upgraded", async ({
+test("a host behind a command is asked about once, and reached by the system's ssh; its cluster is taken up and upgraded @variant", async ({
   quorate,
 }) => {
   test.setTimeout(240_000)

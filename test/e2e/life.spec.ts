@@ -136,7 +136,7 @@ test('a launch shows the last known clusters until the console responds', { tag:
   await live.close()
 })
 
-test('closing leaves no process behind', async () => {
+test('closing leaves no process behind @variant', async () => {
   test.skip(process.platform !== 'linux', 'Reads /proc.')
   const run = await launchWithCluster()
   const all = processTree(run.pid)

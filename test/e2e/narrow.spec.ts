@@ -36,7 +36,7 @@ const cutOff = (page: Page): Promise<string[]> =>
       .map((element) => element.textContent || element.outerHTML)
   }, WIDTH)
 
-test('a narrow window shows every page without sideways scrolling', async ({ quorate }) => {
+test('a narrow window shows every page without sideways scrolling @variant', async ({ quorate }) => {
   const { page } = quorate
   await startLocalCluster(page)
   const base = /#(\/clusters\/[^/]+)/.exec(page.url())?.[1] ?? ''

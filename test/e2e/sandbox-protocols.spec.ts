@@ -81,7 +81,7 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   await expect(page.getByText(new RegExp(`reports that ${primary} violated the protocol`)).first()).toBeVisible()
 })
 
-test('a Raft cluster grows by a node, after its consequence was shown', async ({ quorate }) => {
+test('a Raft cluster grows by a node, after its consequence was shown @variant', async ({ quorate }) => {
   test.setTimeout(120_000)
   const { page } = quorate
   await startLocalCluster(page)

@@ -61,7 +61,7 @@ test('a run is played, stepped, scrubbed back and forked', async ({ quorate }) =
   expect(quorate.complaints).toEqual([])
 })
 
-test('the keyboard alone plays, steps and scrubs the run, and leaves the time of real clusters alone', async ({
+test('the keyboard alone plays, steps and scrubs the run, and leaves the time of real clusters alone @variant', async ({
   quorate,
 }) => {
   const { page } = quorate
