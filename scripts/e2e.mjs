@@ -31,12 +31,27 @@ function failuresOf({ specs = [], suites = [] }) {
   return [...own, ...suites.flatMap(failuresOf)]
 }
 
+/** The milliseconds that the tests of a suite in Playwright's report took. */
+function durationOf({ specs = [], suites = [] }) {
+  const own = specs.flatMap(({ tests }) => tests).flatMap(({ results }) => results.map(({ duration }) => duration))
+  return [...own, ...suites.map(durationOf)].reduce((sum, ms) => sum + ms, 0)
+}
+
 /** Playwright's own numbers. A run that ended before it could count is one failure. */
 function countsOf(reportFile, exitCode) {
   if (!existsSync(reportFile)) return { passed: 0, failed: 1, skipped: 0 }
   const { stats, suites } = JSON.parse(readFileSync(reportFile, 'utf8'))
   const failed = stats.unexpected === 0 && exitCode !== 0 ? 1 : stats.unexpected
-  return { passed: stats.expected + stats.flaky, failed, skipped: stats.skipped, failures: suites.flatMap(failuresOf) }
+  return {
+    passed: stats.expected + stats.flaky,
+    failed,
+    skipped: stats.skipped,
+    failures: suites.flatMap(failuresOf),
+    durations: suites.map((suite) => ({
+      name: `test/e2e/${suite.file}`,
+      seconds: Math.round(durationOf(suite) / 1_000),
+    })),
+  }
 }
 
 async function runPlaywright(projects, electron, extra) {
@@ -104,7 +119,11 @@ if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.a
     const missing = await prepareTests()
     const electron = await prepareWindowTests()
     await prepareBuild()
-    const { code, ...counts } = await runEndToEnd({ electron, missing, extra: process.argv.slice(2) })
+    const {
+      code,
+      durations: _durations,
+      ...counts
+    } = await runEndToEnd({ electron, missing, extra: process.argv.slice(2) })
     if (process.env.TEST_COUNTS_FILE) writeFileSync(process.env.TEST_COUNTS_FILE, JSON.stringify(counts))
     process.exit(code)
   })

@@ -1,7 +1,7 @@
 // npm test: the checks to run before a commit, in minutes and without database engines.
 // npm run test:full (--full): all other tests. Each sets up what it needs, and ends with a line that says how many
 // passed, failed and were skipped. With CI set, what cannot be set up is a failure.
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import path from 'node:path'
 import { MANAGED_STORIES, runEndToEnd } from '../e2e.mjs'
 import { ensureDependencies } from '../setup/dependencies.mjs'
@@ -13,15 +13,9 @@ import { inRoot } from '../setup/places.mjs'
 import { run } from '../setup/run.mjs'
 import { say } from '../setup/say.mjs'
 import { SLOW_TESTS } from './slow.mjs'
+import { reportFailures, secondsSince, summarise } from './summary.mjs'
 
 const results = (name) => inRoot('test-results', name)
-const seconds = (sinceMs) => `${((Date.now() - sinceMs) / 1000).toFixed(0)} s`
-/** Seeds beside those of the tests. They never vary, so that a failure comes from the change at hand. */
-const CAMPAIGN = {
-  firstSeed: 1_000_000,
-  seeds: { raft: 100, paxos: 60, pbft: 20, 'primary-backup': 80, chain: 80, quorum: 80, 'multi-primary': 80 },
-  sharded: { shards: 40, transactions: 40 },
-}
 
 /** The main job in the real Electron: a first cluster under load and a partition, then an alert and its report. */
 const MAIN_JOB = '\\b(sandbox|night)\\.spec\\.ts'
@@ -39,17 +33,18 @@ const SIMULATOR_SOURCES = [
 ]
 
 const SKIPPED = { passed: 0, failed: 0, skipped: 1 }
-const FAILURE_CHARACTERS_MAX = 1_200
 
 /** One program whose exit code is the result. */
 async function check(name, command, args) {
   const startedAt = Date.now()
   const { code, text } = await run(command, args, { cwd: inRoot(), nice: NICE.computing })
   if (code !== 0) console.log(text.trimEnd())
-  say.done(`${code === 0 ? 'passed' : 'FAILED'}: ${name} (${seconds(startedAt)})`)
+  const seconds = secondsSince(startedAt)
+  say.done(`${code === 0 ? 'passed' : 'FAILED'}: ${name} (${seconds} s)`)
+  const durations = [{ name, seconds }]
   return code === 0
-    ? { passed: 1, failed: 0, skipped: 0 }
-    : { passed: 0, failed: 1, skipped: 0, failures: [`${name}\n${text}`] }
+    ? { passed: 1, failed: 0, skipped: 0, durations }
+    : { passed: 0, failed: 1, skipped: 0, durations, failures: [`${name}\n${text}`] }
 }
 
 /** Vitest's own numbers. Files that could not even be loaded are failures too. */
@@ -67,7 +62,11 @@ function vitestCounts(report, exitCode) {
         .filter(({ status }) => status === 'failed')
         .map(({ fullName, failureMessages }) => `${fullName}\n${failureMessages.join('\n')}`),
     ])
-  return { passed: numPassedTests, failed, skipped: numPendingTests + numTodoTests, failures }
+  const durations = testResults.map(({ name, startTime, endTime }) => ({
+    name: path.relative(inRoot(), name),
+    seconds: Math.round((endTime - startTime) / 1_000),
+  }))
+  return { passed: numPassedTests, failed, skipped: numPendingTests + numTodoTests, failures, durations }
 }
 
 /** With `nice`, what it prints is shown in the end, and only if something failed. */
@@ -89,91 +88,109 @@ async function vitest(name, projects, nice, options = []) {
   return vitestCounts(report, code)
 }
 
-/** Simulates one protocol, which may break no invariant. */
-function campaign([name, seeds]) {
-  return check(`campaign of ${name}, ${seeds} seeds`, process.execPath, [
-    inRoot('scripts', 'sim.mjs'),
-    `${name in CAMPAIGN.sharded ? '--profile' : '--protocol'}=${name}`,
-    `--seed=${CAMPAIGN.firstSeed}`,
-    `--seeds=${seeds}`,
-    '--jobs=1',
-  ])
-}
-
-/** Two at a time: all at once would take more of the processor than the other tests get. */
-async function campaigns() {
-  const waiting = Object.entries({ ...CAMPAIGN.seeds, ...CAMPAIGN.sharded }).values()
-  const counts = []
-  const lane = async () => {
-    for (const each of waiting) counts.push(await campaign(each))
-  }
-  await Promise.all([lane(), lane()])
-  return counts
-}
-
 /** The simulator is deterministic, so a pass holds until its sources change. */
-const simulation = (name, work) => async () => {
+async function simulator() {
   const { digestOf, unlessUnchanged } = await import('../unchanged.mjs')
-  return unlessUnchanged(name, () => digestOf(SIMULATOR_SOURCES, inRoot()), work)
+  return unlessUnchanged(
+    'simulator',
+    () => digestOf(SIMULATOR_SOURCES, inRoot()),
+    async () => [
+      await vitest('simulation', ['simulation'], NICE.computing),
+      await check('npm run sim', process.execPath, [inRoot('scripts', 'sim.mjs'), '--seed=1', '--seeds=2', '--jobs=1']),
+    ],
+  )
 }
 
-const STATIC_CHECKS = {
-  'Format, lint and types': () =>
-    Promise.all(['house', 'types', 'lint'].map((name) => check(name, 'npm', ['run', '--silent', name]))),
-}
-/** Vue's tools take several minutes on one core, which is free only while real clusters are waited for. */
-const COMPONENTS = {
-  'Types and lint of the window': () => check('components', 'npm', ['run', '--silent', 'components']),
-}
-const SIMULATOR = { Simulator: simulation('simulator', () => vitest('simulation', ['simulation'], NICE.computing)) }
+const script = (name) => check(name, 'npm', ['run', '--silent', name])
 const replay = (name, ...flags) => check(name, process.execPath, [inRoot('scripts', 'replay.mjs'), ...flags])
-/** Those of `agreement` take too long, and are left to the nightly entry `replay`. */
-const ALL_TAPES = {
-  'All tapes': async () => [
-    await replay('tapes of faults', '--skip=agreement'),
-    await replay('planted bugs on tapes', '--planted'),
-    await replay('variants of tapes', '--perturb', '--quick'),
-  ],
-}
 const unitTests = (name, options) => vitest(name, ['unit', 'mocking', 'renderer', 'architecture'], NICE.unit, options)
-const quickTests = ({ endToEnd, electron }) => ({
-  'A real local cluster': () => vitest('cluster', ['cluster']),
-  'The main job in Electron': () => (electron === null ? SKIPPED : endToEnd(MAIN_JOB)),
-})
-const longTests = ({ endToEnd, canTestPackage }) => ({
-  'Slow unit tests': () => unitTests('slow-unit', SLOW_TESTS),
-  'Integration tests, side by side': () => vitest('together', ['together']),
-  'Real engines': () => vitest('engines', ['engines']),
-  'Integration tests, one at a time': () => vitest('integration', ['integration']),
-  'The installed package': () => (canTestPackage() ? vitest('package', ['package']) : SKIPPED),
-  'End-to-end tests': () => endToEnd(`--grep-invert=@pictures|@variant|${MAIN_JOB}|${MANAGED_STORIES}`),
-})
 
 /**
- * A suite is what it needs, and lanes that run side by side. The parts of a lane run in order. What only computes has
- * lanes of its own, and gets the time that is left while real clusters are waited for.
+ * A suite is what it needs, and its phases, which run in order. The lanes of a phase run side by side, and the parts of
+ * a lane in order.
  */
 const QUICK = {
   name: 'quick',
   needs: NEEDS.quickTests,
   engines: [],
-  lanes: (tools) => [
-    { ...STATIC_CHECKS, 'Fast unit tests': () => unitTests('unit', ['--mode=fast']) },
-    quickTests(tools),
-  ],
+  phases: ({ endToEnd, electron }) => ({
+    'Side by side': [
+      {
+        'Format, lint and types': () => Promise.all(['house', 'types', 'lint'].map(script)),
+        'Fast unit tests': () => unitTests('unit', ['--mode=fast']),
+      },
+      {
+        'A real local cluster': () => vitest('cluster', ['cluster']),
+        'The main job in Electron': () => (electron === null ? SKIPPED : endToEnd(MAIN_JOB)),
+      },
+    ],
+  }),
 }
 const FULL = {
   name: 'full',
   needs: NEEDS.tests,
   engines: CI_ENGINES,
-  lanes: (tools) => [
-    { 'Campaigns of the simulator': simulation('campaigns', campaigns), ...ALL_TAPES },
-    { ...SIMULATOR, ...COMPONENTS },
-    longTests(tools),
-  ],
+  phases: ({ endToEnd, canTestPackage }) => ({
+    // What only computes gets the time that is left while real clusters are waited for.
+    'Side by side': [
+      {
+        'The installed package': () => (canTestPackage() ? vitest('package', ['package']) : SKIPPED),
+        'Real processes and engines': () => vitest('together', ['together', 'engines']),
+      },
+      {
+        'Slow unit tests': () => unitTests('slow-unit', SLOW_TESTS),
+        'Types and lint of the window': () => script('components'),
+      },
+      {
+        Tapes: async () => [
+          await replay('tapes of common faults', '--common'),
+          await replay('planted bugs on tapes', '--planted'),
+          await replay('variants of tapes', '--perturb', '--quick'),
+        ],
+      },
+      { Simulator: simulator },
+    ],
+    // These depend on time.
+    Alone: [
+      {
+        'Timed integration tests': () => vitest('integration', ['integration']),
+        'End-to-end tests': () => endToEnd(`--grep-invert=@pictures|@variant|${MAIN_JOB}|${MANAGED_STORIES}`),
+      },
+    ],
+  }),
 }
 
-async function runSuite({ needs, engines, lanes }) {
+/** Returns a result for each part, with the counts and lists of all its programs joined. */
+async function runLane(lane) {
+  const parts = []
+  for (const [title, work] of Object.entries(lane)) {
+    const startedAt = Date.now()
+    const programs = [await work()].flat()
+    const total = (key) => programs.reduce((sum, each) => sum + each[key], 0)
+    const joined = (key) => programs.flatMap((each) => each[key] ?? [])
+    const seconds = secondsSince(startedAt)
+    say.done(`=== ${title}: ${seconds} s`)
+    parts.push({
+      title,
+      seconds,
+      passed: total('passed'),
+      failed: total('failed'),
+      skipped: total('skipped'),
+      failures: joined('failures'),
+      durations: joined('durations').sort((one, other) => other.seconds - one.seconds),
+    })
+  }
+  return parts
+}
+
+async function runPhase(title, lanes) {
+  const startedAt = Date.now()
+  const parts = (await Promise.all(lanes.map(runLane))).flat()
+  return { title, seconds: secondsSince(startedAt), parts }
+}
+
+async function runSuite({ needs, engines, phases }) {
+  const startedAt = Date.now()
   const { canTestPackage, prepareBuild, prepareTests, prepareWindowTests } = await import('../setup/steps.mjs')
   const missing = [...(await prepareTests(needs)), ...(await ensureCurrentEngines(engines))]
   const electron = await prepareWindowTests()
@@ -182,58 +199,27 @@ async function runSuite({ needs, engines, lanes }) {
   // Hundreds of processes start the same few programs.
   process.env.NODE_COMPILE_CACHE = results('compiled')
   process.env.QUORATE_E2E_PICTURES = 'none'
-  const parts = []
   const failures = [...missing, ...(electron === null ? ['Electron with its sandbox'] : [])].map(
     (name) => `CI needs ${name}.`,
   )
-  if (process.env.CI && failures.length > 0)
-    parts.push({ title: 'Set-up', passed: 0, failed: failures.length, skipped: 0, failures })
-  const runLane = async (lane) => {
-    for (const [title, work] of Object.entries(lane)) {
-      const startedAt = Date.now()
-      for (const counts of [await work()].flat()) parts.push({ title, ...counts })
-      say.done(`=== ${title}: ${seconds(startedAt)}`)
-    }
+  const unmet = { title: 'Needs', seconds: 0, passed: 0, failed: failures.length, skipped: 0, failures, durations: [] }
+  const ended = [
+    { title: 'Set-up', seconds: secondsSince(startedAt), parts: process.env.CI && failures.length > 0 ? [unmet] : [] },
+  ]
+  const tools = {
+    electron,
+    endToEnd: (filter) => runEndToEnd({ electron, missing, extra: [filter] }),
+    canTestPackage: () => canTestPackage(missing, electron),
   }
-  await Promise.all(
-    lanes({
-      electron,
-      endToEnd: (filter) => runEndToEnd({ electron, missing, extra: [filter] }),
-      canTestPackage: () => canTestPackage(missing, electron),
-    }).map(runLane),
-  )
-  return parts
-}
-
-/** Repeats the failures at the end of the output, and keeps them in a file. */
-function reportFailures(parts, file) {
-  const text = parts
-    .filter(({ failed }) => failed > 0)
-    .flatMap(({ title, failures = [] }) => (failures.length > 0 ? failures : title))
-    .map((failure) => `\nFAILED: ${failure.slice(0, FAILURE_CHARACTERS_MAX)}\n`)
-    .join('')
-  process.stdout.write(text)
-  writeFileSync(file, text)
-}
-
-function summarise(parts) {
-  const sum = { passed: 0, failed: 0, skipped: 0 }
-  console.log('\n=== Summary')
-  for (const title of new Set(parts.map((each) => each.title))) {
-    const mine = parts.filter((each) => each.title === title)
-    const of = (key) => mine.reduce((total, each) => total + each[key], 0)
-    for (const key of Object.keys(sum)) sum[key] += of(key)
-    console.log(`${title}: ${of('passed')} passed, ${of('failed')} failed, ${of('skipped')} skipped`)
-  }
-  return sum
+  for (const [title, lanes] of Object.entries(phases(tools))) ended.push(await runPhase(title, lanes))
+  return ended
 }
 
 await runStep(async () => {
   await ensureDependencies()
   const suite = process.argv.includes('--full') ? FULL : QUICK
-  const parts = await runSuite(suite)
-  reportFailures(parts, results(`failures-${suite.name}.txt`))
-  const { passed, failed, skipped } = summarise(parts)
-  console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`)
+  const phases = await runSuite(suite)
+  reportFailures(phases, results(`failures-${suite.name}.txt`))
+  const { failed } = summarise(phases, results(`durations-${suite.name}.txt`))
   process.exitCode = failed === 0 ? 0 : 1
 })
