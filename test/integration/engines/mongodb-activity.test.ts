@@ -37,10 +37,12 @@ describe.skipIf(!hasMongodb())('the activity of MongoDB', () => {
     await watched.untilSeen('a new bucket', () => Date.now() >= periodFromMs)
     write.q = { $expr: { $regexMatch: { input: '$code', regex: `^secret${DOCUMENTS - 1}$` } } }
     const password = set.servers.file('password', MONITOR.password)
-    const diagnosed = await run('diagnose', `mongodb://${primary}`, '--user', MONITOR.user, '--password-file', password)
+    const [diagnosed, scan] = await Promise.all([
+      run('diagnose', `mongodb://${primary}`, '--user', MONITOR.user, '--password-file', password),
+      // The member's own timing may show the slowdown sooner, but names no client.
+      expectSlowdown(watched, latencySince, 'own', { periodFromMs, basis: 'sampled' }),
+    ])
     expect(diagnosed.stdout).toContain(primary)
-    // The member's own timing may show the slowdown sooner, but names no client.
-    const scan = await expectSlowdown(watched, latencySince, 'own', { periodFromMs, basis: 'sampled' })
     expect(scan, JSON.stringify(scan)).toMatchObject({
       client: { application: 'orders' },
       table: 'shop.orders',

@@ -37,10 +37,9 @@ export async function expectSlowdown(
   await watched.untilSeen('a whole bucket', () => Date.now() > fromMs + BUCKET_MS)
   const isSought = (each: ActivityFinding): each is Slow =>
     each.kind === 'slow' && each.holdup === holdup && each.basis === (basis ?? each.basis)
-  const { findings } = await watched.untilActivity('slow writes', periodFromMs ?? fromMs, (each) =>
-    each.findings.some(isSought),
-  )
+  const sinceMs = periodFromMs ?? fromMs
+  const { findings } = await watched.untilActivity('slow writes', sinceMs, (each) => each.findings.some(isSought))
   const finding = findings.find(isSought)!
-  expect(Math.abs(Math.log2(finding.latencyMs / latencySince(fromMs)))).toBeLessThan(1)
+  expect(Math.abs(Math.log2(finding.latencyMs / latencySince(sinceMs)))).toBeLessThan(1)
   return finding
 }
