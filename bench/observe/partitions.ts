@@ -44,7 +44,7 @@ async function openPages({ port, token }: Serve, clusterId: string): Promise<Fig
   for (const [path, text] of Object.entries(PAGES)) {
     const times: number[] = []
     while (times.length < OPENINGS) {
-      await page.evaluate(`location.hash = '#/clusters/${clusterId}/events'`)
+      await page.evaluate(`location.hash = '#/clusters/${clusterId}/incidents?show=events'`)
       await page.waitForFunction(`!document.body.textContent.includes('${text}')`)
       await pause(SETTLE_MS)
       times.push(await page.evaluate<number>(`(${OPEN})('#/clusters/${clusterId}/${path}', '${text}')`))

@@ -78,7 +78,7 @@ async function topology(page, open) {
 
 /** Each frame shows other rows than the one before. */
 async function events(page, open) {
-  await open('chronicle', '/clusters/local/events')
+  await open('chronicle', '/clusters/local/incidents?show=events')
   await page.locator('.scroller').focus()
   await sleep(SETTLE_MS)
   let reached = 0

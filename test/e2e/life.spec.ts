@@ -74,7 +74,7 @@ test('an error of the service reaches the log, which the window shows', { tag: '
   process.kill(service!, 'SIGKILL')
   const log = path.join(quorate.dataDirectory, 'desktop.log')
   await expect.poll(() => existsSync(log) && readFileSync(log, 'utf8')).toContain('an invalid message')
-  await page.evaluate(() => void (location.hash = '#/settings/about'))
+  await page.evaluate(() => void (location.hash = '#/settings'))
   await page.getByRole('button', { name: 'Open the log' }).click()
   await expect(page.getByRole('dialog')).toContainText('the console service: The desktop sent an invalid message.')
 })

@@ -14,7 +14,7 @@ const CLUSTER_PAGES = [
   'consensus',
   'replication',
   'incidents',
-  'events',
+  'incidents?show=events',
   'lab',
   'operations',
 ] as const
@@ -57,6 +57,6 @@ test('a narrow window shows every page without sideways scrolling @variant', asy
     if (place === '/simulator') await expect(page.locator('output[aria-label="Time"]')).toBeVisible({ timeout: 30_000 })
     expect(await page.evaluate(() => document.documentElement.scrollWidth), place).toBeLessThanOrEqual(WIDTH)
     expect(await cutOff(page), place).toEqual([])
-    await page.screenshot({ path: screenshotPath(`narrow-${place.split('/').at(-1) || 'overview'}`) })
+    await page.screenshot({ path: screenshotPath(`narrow-${place.split(/[/=]/).at(-1) || 'overview'}`) })
   }
 })

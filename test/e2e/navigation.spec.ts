@@ -1,7 +1,6 @@
 /** Finding one's way: the first start, the rail, the palette and old addresses. */
 import { expect, test } from './support'
 import { accessibilityOf, goToLearn } from './support/story'
-import { visit } from './support/visit'
 
 test.describe('the first start', () => {
   test.use({ firstCluster: true })
@@ -31,9 +30,7 @@ test.describe('the first start', () => {
   })
 })
 
-test('Learn ranks last in the palette, questions are whole, and a renamed address redirects', async ({
-  quorate: { page },
-}) => {
+test('Learn ranks last in the palette, and its questions are whole', async ({ quorate: { page } }) => {
   await goToLearn(page, 'Theory')
   await page.setViewportSize({ width: 1024, height: 700 })
   const questions = page.locator('.card .question')
@@ -48,7 +45,4 @@ test('Learn ranks last in the palette, questions are whole, and a renamed addres
   await page.getByRole('combobox').fill('simulator')
   await page.keyboard.press('Enter')
   await expect(page).toHaveURL(/#\/simulator$/)
-
-  await visit(page, '/take-up?from=link')
-  await expect(page).toHaveURL(/#\/adopt\?from=link$/)
 })

@@ -38,11 +38,12 @@ const CLUSTER_PAGES = [
   'consensus',
   'replication',
   'incidents',
-  'events',
+  'incidents?show=events',
   'readiness',
   'lab',
   'settings/members',
 ]
+const nameOf = (path: string): string => path.split(/[/=]/).at(-1) || 'overview'
 const wanted = process.env['PAGES']?.split(',')
 
 async function picture(page: Page, name: string): Promise<void> {
@@ -66,7 +67,7 @@ async function picturesOf(page: Page, base: string, state: (typeof STATES)[numbe
       ...CLUSTER_PAGES.map((name) => `${base}/${name}`),
       ...(hasAll ? STATELESS.map((name) => `/${name}`) : []),
     ]) {
-      const name = path.split('/').at(-1) || 'overview'
+      const name = nameOf(path)
       if (wanted?.includes(name) === false) continue
       await visit(page, path)
       await picture(page, `${name}-${look}`)
@@ -106,8 +107,8 @@ const KINDS = [
   ['quorum', ['--nodes', '5'], ['kill', 'n2']],
   ['multi-primary', [], ['partition', 'n1,n2/n3']],
 ] as const
-const OF_KINDS = ['lab', 'topology', 'health', 'consensus', 'incidents', 'events', 'replication'].filter(
-  (name) => wanted?.includes(name) !== false,
+const OF_KINDS = ['lab', 'topology', 'health', 'consensus', 'incidents', 'incidents?show=events', 'replication'].filter(
+  (name) => wanted?.includes(nameOf(name)) !== false,
 )
 
 for (const [kind, flags, fault] of KINDS) {
@@ -123,7 +124,7 @@ for (const [kind, flags, fault] of KINDS) {
     const takeAll = async (look: string): Promise<void> => {
       for (const name of ['overview', ...OF_KINDS]) {
         await visit(page, name === 'overview' ? '/' : `${base}/${name}`)
-        await picture(page, `${kind}-${name}-${look}`)
+        await picture(page, `${kind}-${nameOf(name)}-${look}`)
       }
     }
     await page.setViewportSize(SIZES[0])

@@ -1,19 +1,8 @@
-import { createRouter, createWebHashHistory, type NavigationGuard, type Router, type RouteRecordRaw } from 'vue-router'
+import { createRouter, createWebHashHistory, type Router, type RouteRecordRaw } from 'vue-router'
 import { SECTION_TITLES } from '../composables/labels/navigation'
 import { SECTIONS } from '../composables/navigation/pages'
 import Home from './Home.vue'
 import { CLUSTER_PAGES, FEATURE_ROUTES, SECTION_PAGES } from './pages'
-
-/** The operations page used to select these by `?view=`. */
-const FORMER_VIEWS = new Map<unknown, string>([
-  ['audit', 'audit'],
-  ['settings', 'operation-settings'],
-])
-
-const redirectFormerView: NavigationGuard = ({ name, params, query }) => {
-  const moved = name === 'operations' && FORMER_VIEWS.get(query['view'])
-  return moved ? { name: moved, params } : true
-}
 
 const routes: readonly RouteRecordRaw[] = [
   { path: '/', name: 'overview', component: Home },
@@ -42,16 +31,13 @@ const routes: readonly RouteRecordRaw[] = [
     props: true,
     children: [
       { path: '', redirect: (to) => ({ name: 'topology', params: to.params }) },
-      ...CLUSTER_PAGES.map(
-        ({ name, path = name, component, beforeEnter = redirectFormerView, hasMemberFilter }): RouteRecordRaw => ({
-          path,
-          name,
-          component,
-          props: true,
-          beforeEnter,
-          meta: { ...(path.startsWith('settings') && { noTime: true }), ...(hasMemberFilter && { ownAddress: true }) },
-        }),
-      ),
+      ...CLUSTER_PAGES.map(({ name, path = name, component, hasMemberFilter }): RouteRecordRaw => ({
+        path,
+        name,
+        component,
+        props: true,
+        meta: { ...(path.startsWith('settings') && { noTime: true }), ...(hasMemberFilter && { ownAddress: true }) },
+      })),
     ],
   },
   { path: '/:rest(.*)*', redirect: '/' },

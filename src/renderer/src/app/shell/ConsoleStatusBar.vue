@@ -44,7 +44,7 @@ const role = computed(() => (connection.state === 'connected' ? system.status?.h
       :title="tr`Signed in as ${access.identity.name}`"
       ><span>{{ access.identity.name }}</span> · {{ labelIn(ACCESS_ROLE_LABELS, access.identity.role) }}</RouterLink
     >
-    <RouterLink v-if="role" class="cell need" :class="{ risk: role === 'isolated' }" to="/settings/about">{{
+    <RouterLink v-if="role" class="cell need" :class="{ risk: role === 'isolated' }" to="/settings">{{
       tr`Server: ${labelIn(STATUS_ROLE_LABELS, role)}`
     }}</RouterLink>
     <span v-if="connection.state !== 'connected'" class="cell firing" role="status">{{

@@ -30,8 +30,6 @@ const PAGES = {
   audit: t`Audit log`,
   'cluster-settings': t`Settings`,
 }
-/** The same for the addresses of a cluster that are no tab or view of it. */
-const SHORTCUTS = { 'operation-settings': t`Permissions and logins`, rules: t`Alert rules`, silences: t`Silences` }
 
 const byEngine = (clusters: readonly ClusterInfo[]): Iterable<ClusterInfo[]> =>
   Map.groupBy(clusters, ({ engine, site }) => `${engine} ${site}`).values()
@@ -57,6 +55,17 @@ export function useFleetCommands(isPaletteOpen: Ref<boolean>): void {
     const params = { clusterId: cluster.id }
     const memberViews = memberViewsOf(cluster.id).map((name) => [name, PAGE_VIEW_LABELS[name]] as const)
     const views = isOpen(cluster) ? [] : [...Object.entries(PAGES), ...memberViews]
+    const query = { cluster: cluster.id }
+    const pages = [
+      ...views.map(([name, label]) => [name, label, { name, params }] as const),
+      [
+        'operation-settings',
+        t`Permissions and logins`,
+        { name: 'cluster-settings', params, query: { section: 'permissions' } },
+      ],
+      ['rules', t`Alert rules`, { name: 'all-rules', query }],
+      ['silences', t`Silences`, { name: 'all-silences', query }],
+    ] as const
     return [
       ...moments
         .membersOf(cluster.id)
@@ -67,12 +76,12 @@ export function useFleetCommands(isPaletteOpen: Ref<boolean>): void {
           words: memberWords(member),
           run: goTo({ name: 'topology', params, query: { member: member.nodeId } }),
         })),
-      ...[...views, ...Object.entries(SHORTCUTS)].map(([name, label]) => ({
+      ...pages.map(([name, label, to]) => ({
         id: `page.${name}.${cluster.id}`,
         text: translate(label),
         group,
         words: pageWords(name),
-        run: goTo({ name, params }),
+        run: goTo(to),
       })),
     ]
   }

@@ -116,14 +116,14 @@ export function useResource(
     return false
   }
 
-  /** Points at the secrets that the refusal names, or at all if an older server names none. */
+  /** Points at the secrets that the refusal names. */
   function askForSecrets(): void {
     const named = failure.value?.form?.movingSecrets
     const kept = (form.value ? pathsOf(form.value) : []).filter(
       ([, each]) => each.shape === 'secret' && each.isOn && each.text === '',
     )
     flag(
-      kept.flatMap(([path, each]) => (named === undefined || named.includes(path) ? [each] : [])),
+      kept.flatMap(([path, each]) => (named?.includes(path) ? [each] : [])),
       tr`Enter the secret again, or remove it.`,
     )
   }

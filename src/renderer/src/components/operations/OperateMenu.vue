@@ -27,7 +27,12 @@ const entries = computed<readonly MenuEntry[]>(() => [
 ])
 
 function choose(id: string): void {
-  if (id === SETTINGS) void router.push({ name: SETTINGS, params: { clusterId: props.clusterId } })
+  if (id === SETTINGS)
+    void router.push({
+      name: 'cluster-settings',
+      params: { clusterId: props.clusterId },
+      query: { section: 'permissions' },
+    })
   else verbs.choose(id)
 }
 useCommands(() =>

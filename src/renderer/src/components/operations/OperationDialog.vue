@@ -65,7 +65,7 @@ const title = computed(() => {
 })
 function openSettings(): void {
   emit('close')
-  void router.push({ name: 'operation-settings', params: { clusterId } })
+  void router.push({ name: 'cluster-settings', params: { clusterId }, query: { section: 'permissions' } })
 }
 </script>
 

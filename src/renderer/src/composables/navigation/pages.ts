@@ -1,6 +1,6 @@
 /** What a feature's `pages.ts` declares. The router and the tab bar collect these files (`app/pages.ts`). */
 import type { Component } from 'vue'
-import type { NavigationGuard, RouteRecordRaw } from 'vue-router'
+import type { RouteRecordRaw } from 'vue-router'
 import type { OpenRecording } from '#contract/recordings'
 import type { Translations } from '#core/base'
 import type { ClusterDerivation } from '#core/observe'
@@ -57,7 +57,6 @@ export interface ClusterPage {
   readonly component: () => Promise<Component>
   /** It shows one entry of that page, under that page's tab, and is no view of its own. */
   readonly detailOf?: string
-  readonly beforeEnter?: NavigationGuard
   /** The page shows one consensus group. The selected group is retained when switching between such pages. */
   readonly isGroupScoped?: true
   /** The page follows the filter `?member=ID`, which the layout offers and retains between such pages. */

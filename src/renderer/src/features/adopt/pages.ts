@@ -9,6 +9,5 @@ export default {
       component: () => import('./Page.vue'),
       meta: { title: t`Adopt a cluster`, isForAdmins: true, noTime: true },
     },
-    { path: '/take-up', redirect: '/adopt' },
   ],
 } satisfies FeaturePages

@@ -1,29 +1,5 @@
-import type { RouteLocationGeneric, RouteLocationRaw } from 'vue-router'
 import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
-
-/** Published links name an incident by `?incident=ID`. */
-const linkedIncident = ({
-  params,
-  query: { incident, ...query },
-}: Pick<RouteLocationGeneric, 'params' | 'query'>): RouteLocationRaw | undefined =>
-  typeof incident === 'string' && incident !== ''
-    ? { name: 'incident', params: { ...params, incidentId: incident }, query }
-    : undefined
-
-/** Alerts and events had pages of their own. */
-const toEvents = ({ params, query }: RouteLocationGeneric): RouteLocationRaw => ({
-  name: 'clusterId' in params ? 'incidents' : 'all-incidents',
-  query: { ...query, show: 'events' },
-})
-
-/** Each cluster had its own pages of rules and silences. */
-const toFiltered =
-  (path: string) =>
-  ({ params, query }: RouteLocationGeneric): RouteLocationRaw => ({
-    path,
-    query: { ...query, cluster: params['clusterId'] },
-  })
 
 export default {
   routes: [
@@ -33,20 +9,14 @@ export default {
       component: () => import('./log-files/Page.vue'),
       meta: { title: t`Diagnose log files`, ownTime: true },
     },
-    ...[
-      '/incidents/alerts',
-      '/incidents/events',
-      '/clusters/:clusterId/incidents/alerts',
-      '/clusters/:clusterId/events',
-    ].map((path) => ({ path, redirect: toEvents })),
     // Receivers link here.
     {
       path: '/clusters/:clusterId/alerts',
-      name: 'alerts',
-      redirect: (to) => linkedIncident(to) ?? { name: 'incidents' },
+      redirect: ({ params, query: { incident, ...query } }) =>
+        typeof incident === 'string' && incident !== ''
+          ? { name: 'incident', params: { ...params, incidentId: incident }, query }
+          : { name: 'incidents' },
     },
-    { path: '/clusters/:clusterId/settings/rules', name: 'rules', redirect: toFiltered('/incidents/rules') },
-    { path: '/clusters/:clusterId/silences', name: 'silences', redirect: toFiltered('/incidents/silences') },
   ],
   sectionPages: [
     {
@@ -83,7 +53,6 @@ export default {
       isRecorded: true,
       order: 50,
       component: () => import('./Page.vue'),
-      beforeEnter: linkedIncident,
       badge: ({ openIncidents }) => openIncidents,
     },
     {

@@ -306,8 +306,8 @@ const setOpen = (open: boolean): void => {
         <li v-if="name === 'general'">
           <b>{{ tr`Alerts` }}</b>
           <span class="q-row">
-            <RouterLink :to="{ name: 'rules' }">{{ tr`Alert rules` }}</RouterLink>
-            <RouterLink :to="{ name: 'silences' }">{{ tr`Silences` }}</RouterLink>
+            <RouterLink :to="{ name: 'all-rules', query: { cluster: cluster.id } }">{{ tr`Alert rules` }}</RouterLink>
+            <RouterLink :to="{ name: 'all-silences', query: { cluster: cluster.id } }">{{ tr`Silences` }}</RouterLink>
           </span>
         </li>
       </ul>

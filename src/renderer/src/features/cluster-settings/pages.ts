@@ -2,13 +2,6 @@ import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
-  routes: [
-    {
-      path: '/clusters/:clusterId/settings/operations',
-      name: 'operation-settings',
-      redirect: ({ query }) => ({ name: 'cluster-settings', query: { ...query, section: 'permissions' } }),
-    },
-  ],
   clusterPages: [
     {
       name: 'cluster-settings',

@@ -9,6 +9,5 @@ export default {
       component: () => import('./Page.vue'),
       meta: { title: t`Create a cluster`, isForAdmins: true, noTime: true },
     },
-    { path: '/welcome', redirect: { name: 'create' } },
   ],
 } satisfies FeaturePages

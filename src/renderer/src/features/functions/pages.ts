@@ -2,7 +2,6 @@ import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
-  routes: [{ path: '/settings/functions', redirect: '/functions' }],
   sectionPages: [
     {
       section: 'functions',

@@ -1,10 +1,9 @@
 import { mount } from '@vue/test-utils'
 import { lexer } from 'marked'
 import { expect, it } from 'vitest'
-import { createMemoryHistory, createRouter, type RouteRecordRaw } from 'vue-router'
+import { createMemoryHistory, createRouter } from 'vue-router'
 import { headingIndexOf, loadContents, loadPage, loadSections, resolveLink } from './manual'
 import { MarkdownContent } from './MarkdownContent'
-import pages from './pages'
 
 it.each([
   ['attach', 'privileges.md#etcd', { page: 'privileges', hash: '#etcd' }],
@@ -29,18 +28,6 @@ it('groups the same pages in both languages, each once', async () => {
   expect(groups).toContainEqual(['diagnose', 'respond', 'repair'])
   expect(groups.flat()).toEqual([...new Set(groups.flat())])
   expect(await pagesIn('zh-CN')).toEqual(groups)
-})
-
-it('leads from the address of a former page to its section, or to the heading that the address names', async () => {
-  const routes = pages.routes.map((route: RouteRecordRaw) => (route.redirect ? route : { ...route, component: {} }))
-  const router = createRouter({ history: createMemoryHistory(), routes: routes as RouteRecordRaw[] })
-  const former = pages.routes.flatMap(({ path, redirect }: RouteRecordRaw) => (redirect ? path : []))
-  for (const address of [...former, '/guide/desktop#睡眠', '/guide/team#let-people-in']) {
-    await router.push(address)
-    const { params, hash } = router.currentRoute.value
-    expect(await headingIndexOf(String(params['page']), hash), address).toBeGreaterThan(0)
-  }
-  expect(router.currentRoute.value.fullPath).toBe('/guide/service#let-people-in')
 })
 
 it('renders text literally, links pages, and drops HTML', () => {

@@ -22,8 +22,6 @@ export default {
       order: 30,
       hasMemberFilter: true,
       component: () => import('./activity/Page.vue'),
-      // Published links name a metric's chart by `?row=`.
-      beforeEnter: ({ params, query }) => query['row'] === undefined || { name: 'metrics', params, query },
     },
     { ...memberView('sessions'), isRecorded: true, order: 31, component: () => import('./sessions/Page.vue') },
     { ...memberView('logs'), isRecorded: true, order: 32, component: () => import('./logs/Page.vue') },

@@ -2,13 +2,7 @@ import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
-  routes: [
-    { path: '/hosts', name: 'hosts', component: () => import('./Page.vue'), meta: { title: t`Hosts` } },
-    {
-      path: '/clusters/:clusterId/settings/locations',
-      redirect: ({ params }) => ({ path: '/hosts', query: { locations: params['clusterId'] } }),
-    },
-  ],
+  routes: [{ path: '/hosts', name: 'hosts', component: () => import('./Page.vue'), meta: { title: t`Hosts` } }],
   clusterPages: [
     {
       name: 'recorded-hosts',

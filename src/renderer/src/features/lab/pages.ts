@@ -9,8 +9,6 @@ export default {
       order: 60,
       component: () => import('./Page.vue'),
       appliesTo: ({ isManaged }) => isManaged,
-      // The Lab used to have the options.
-      beforeEnter: ({ params, query }) => !query['election-timeout'] || { name: 'members', params, query },
     },
     {
       name: 'members',

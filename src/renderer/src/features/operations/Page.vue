@@ -23,7 +23,9 @@ if (isLive) void reload()
       <Badge v-if="settings" outline :tone="settings.mode === 'operate' ? 'accent' : 'neutral'">{{
         labelIn(MODE_LABELS, settings.mode)
       }}</Badge>
-      <RouterLink :to="{ name: 'operation-settings' }">{{ tr`Permissions and logins` }}</RouterLink>
+      <RouterLink :to="{ name: 'cluster-settings', query: { section: 'permissions' } }">{{
+        tr`Permissions and logins`
+      }}</RouterLink>
     </div>
     <ApprovalList v-if="isLive" :cluster-id="clusterId" />
     <component :is="route.name === 'audit' ? AuditLog : RunHistory" :cluster-id="clusterId" />

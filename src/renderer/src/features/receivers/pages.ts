@@ -2,7 +2,6 @@ import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
-  routes: [{ path: '/settings/receivers', redirect: '/incidents/receivers' }],
   sectionPages: [
     {
       section: 'incidents',

@@ -2,10 +2,6 @@ import { t } from '#core/base'
 import type { FeaturePages } from '../../composables'
 
 export default {
-  routes: [
-    ...['general', 'about'].map((former) => ({ path: `/settings/${former}`, redirect: '/settings' })),
-    ...['recording', 'history'].map((former) => ({ path: `/settings/${former}`, redirect: '/settings/system' })),
-  ],
   sectionPages: [
     {
       section: 'settings',

@@ -9,6 +9,5 @@ export default {
       component: () => import('./Page.vue'),
       meta: { title: t`Theory`, ownTime: true, ownAddress: true },
     },
-    { path: '/learn', redirect: '/theory' },
   ],
 } satisfies FeaturePages

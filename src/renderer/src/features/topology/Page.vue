@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The cluster at the selected time, as a diagram or as tables. */
 import { computed, ref, useTemplateRef, watch } from 'vue'
-import { onBeforeRouteUpdate, useRoute, useRouter } from 'vue-router'
+import { useRoute, useRouter } from 'vue-router'
 import { Maximize2, Minus, Plus } from 'lucide-vue-next'
 import {
   DRAWER_TARGET,
@@ -20,7 +20,6 @@ import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
 import { useElementSize } from '../../ui/drawing/element-size'
 import { tr } from '../../ui/i18n'
 import Diagram from './Diagram.vue'
-import { redirectFormerTab } from './former-tabs'
 import LinkDetail from './LinkDetail.vue'
 import { searchMembers } from './model'
 import NodeDetail from './NodeDetail.vue'
@@ -83,7 +82,6 @@ function clear(): void {
   selectedLink.value = null
 }
 const [route, router] = [useRoute(), useRouter()]
-onBeforeRouteUpdate(redirectFormerTab)
 watch(
   () => route.query['member'],
   (id) => {
