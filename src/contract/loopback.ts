@@ -61,8 +61,6 @@ export const hostOf = (url: { readonly hostname: string }): string =>
 
 export const isLoopbackHost = (host: string): boolean => /^(localhost|::1|127(\.\d{1,3}){3})$/.test(host)
 
-export { joinHostPort as formatAddress } from '#core/base'
-
 export const AUTH_PATH = '/auth'
 export const AUTH_ROUTES = {
   session: `${AUTH_PATH}/session`,
