@@ -40,6 +40,7 @@ const COMMON = [
   'mariadb.full-disk',
   'mariadb.kill',
   'mongodb.added-validator',
+  'mongodb.collection-scan',
   'mysql.renamed-table',
   'patroni.kill',
   'postgres.administration',
@@ -48,6 +49,7 @@ const COMMON = [
   'postgres.failover',
   'postgres.lock-queue',
   'redis.replication-login',
+  'redis.stray-writer',
   'redis.wrong-type',
   'sentinel.kill',
 ]

@@ -1,3 +1,4 @@
+import { ACTIVITY_SITUATIONS } from './activity'
 import { CLIENT_ERROR_SITUATIONS } from './client-errors'
 import { FAULT_SITUATIONS } from './faults'
 import { HARMLESS_SITUATIONS } from './harmless'
@@ -11,6 +12,7 @@ export const SITUATIONS: Situations = {
   ...RESTART_SITUATIONS,
   ...HARMLESS_SITUATIONS,
   ...CLIENT_ERROR_SITUATIONS,
+  ...ACTIVITY_SITUATIONS,
 }
 
 /** A filter is a whole name, or the part before or after its dot. Without filters, all names match. */
