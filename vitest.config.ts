@@ -213,6 +213,7 @@ export default defineConfig({
         test: { name: 'managed', ...PATIENT, include: MANAGED, maxWorkers: 1, sequence: { groupOrder: 8 } },
       },
       { extends: true, test: { name: 'diagnose', ...PATIENT, include: ['bench/diagnose/*.test.ts'] } },
+      { extends: true, test: { name: 'plans', ...PATIENT, include: ['bench/plans/*.test.ts'] } },
       { extends: true, test: { name: 'logs', ...PATIENT, include: ['bench/logs/*.test.ts'] } },
       // Real clusters share two cores with what they are asked.
       {
