@@ -1,7 +1,7 @@
 /** Explains why a server could not be dialled. */
 import type { IncomingMessage } from 'node:http'
 import { PROTOCOL_HEADER, PROTOCOL_VERSION, VERSION_HEADER } from '#contract/loopback'
-import { isUnsupportedRelease } from '#contract/releases'
+import { isUnsupportedRelease, OLDEST_PEER } from '#contract/releases'
 import { bySurface, fail, joined, t, type Result, type Text } from '#core/base'
 import { isPostQuantumRequired, POST_QUANTUM_GROUP } from '#trust/key-exchange'
 
@@ -77,7 +77,10 @@ export function handshakeFailure(
   const version = serverVersion(response)
   const server = version === null ? t`The server at ${url.host}` : t`The server at ${url.host} (${version})`
   if (protocol < PROTOCOL_VERSION || (status === 101 && (version === null || isUnsupportedRelease(version))))
-    return fail('upgrade-server', t`${server} is too old for this Quorate (${ownVersion}).`, t`Upgrade the server.`)
+    return fail(
+      'upgrade-server',
+      t`${server} is too old for this Quorate (${ownVersion}): upgrade it to ${OLDEST_PEER} or later.`,
+    )
   if (protocol > PROTOCOL_VERSION)
     return fail(
       'upgrade-client',
