@@ -62,8 +62,8 @@ export interface TokenInfo extends NewToken {
 
 export interface Identity extends Pick<NewToken, 'name' | 'clusters'> {
   readonly role: Role
-  /** The granted sites. Omitted by release 0.4 and earlier. */
-  readonly sites?: readonly string[]
+  /** The granted sites. */
+  readonly sites: readonly string[]
   /** False for the user that runs the console. */
   readonly isSignedIn: boolean
 }

@@ -100,9 +100,9 @@ export interface Quotation {
 
 export interface Evidence {
   readonly members: readonly SavedMember[]
-  /** Earliest first. Absent in the recordings and responses of earlier releases. */
+  /** Earliest first. Absent in the oldest recordings. */
   readonly quotations?: readonly Quotation[]
-  /** Of the quotations that the chain lacks. Earlier releases read and write only these. */
+  /** Of the quotations that the chain lacks. */
   readonly unrecognisedIds: readonly string[]
 }
 
@@ -116,7 +116,7 @@ export const quotedLines = (evidence: Evidence | null | undefined, ids?: readonl
 
 export type CountedLine = QuotedLine & Partial<Quotation>
 
-/** Returns the lines of the quotations. Those of an earlier release have no counts. */
+/** Returns the lines of the quotations. Without `quotations`, they have no counts. */
 export const newMessages = (evidence: Evidence | null | undefined): CountedLine[] =>
   evidence?.quotations?.flatMap((quotation) =>
     quotedLines(evidence, [quotation.lineId]).map((line) => ({ ...line, ...quotation })),

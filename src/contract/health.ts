@@ -24,8 +24,8 @@ export interface AlertState {
   readonly phase: AlertPhase
   readonly nodeId: string | null
   readonly peerId: string | null
-  /** The affected members. Alerts stored by earlier versions lack it: use `alertMembersOf`. */
-  readonly members?: readonly AlertMember[]
+  /** The affected members. */
+  readonly members: readonly AlertMember[]
   /** When the condition was first seen, when the alert began to fire, and when it resolved. */
   readonly sinceMs: number
   readonly firedAtMs: number | null
@@ -48,12 +48,11 @@ export interface AlertState {
   readonly silencedUntilMs: number | null
 }
 
-export const alertMembersOf = ({
-  members,
-  nodeId,
-  peerId,
-}: Pick<AlertState, 'members' | 'nodeId' | 'peerId'>): readonly AlertMember[] =>
-  members ?? [nodeId, peerId].flatMap((id) => (id === null ? [] : [{ id, name: id }]))
+/** Completes a stored alert, also one that a site has stored: the oldest have only the ids of their members. */
+export const withMembers = (alert: Omit<AlertState, 'members'> & Partial<AlertState>): AlertState => ({
+  ...alert,
+  members: alert.members ?? [alert.nodeId, alert.peerId].flatMap((id) => (id ? { id, name: id } : [])),
+})
 
 /** True if the alert is firing and not silenced. Only such alerts are counted. */
 export const isFiringUnsilenced = ({ phase, silencedUntilMs }: AlertState): boolean =>

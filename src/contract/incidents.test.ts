@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { visibleIncident, type Incident } from './incidents'
 import type { Judgement, WriteImpact } from './judgement'
 import { combineJudgements } from './judgement-clusters'
-import { withJudgement } from './judgement-fallback'
+import { withJudgement } from './incident.fixture'
 
 const message = (key: string, name: string) => ({ key, parameters: { name } })
 const part = (name: string) => ({ atMs: 1, kind: 'member', sentence: message('down', `${name}-n1`) }) as const

@@ -175,8 +175,6 @@ export interface Incident {
   readonly alertIds: readonly string[]
   /** The messages of its card: the cause, the new leader, the impact, and what the console did not observe. */
   readonly what: readonly LocalizedMessage[]
-  /** Only from a server of an earlier release: its title. */
-  readonly impact?: LocalizedMessage
   /** Writes had stopped, and the console has lost the means to see whether they still are. */
   readonly isOutOfSight?: true
   /** When its fault ended, while only a loss that nobody has acknowledged keeps it open. */
@@ -285,7 +283,7 @@ function visibleMessages({ what, clusterId, dependents = [] }: Incident, sees: S
  */
 export function visibleCard(whole: Incident, sees: Sees): Incident | undefined {
   const incident = whole.diagnosis ? { ...whole, diagnosis: visibleDiagnosis(whole.diagnosis, sees) } : whole
-  const { dependents = [], lostWrites, changedFirst, omittedChanges, uncompared, impact, laggingIds, ...own } = incident
+  const { dependents = [], lostWrites, changedFirst, omittedChanges, uncompared, laggingIds, ...own } = incident
   // The incident that it was merged into takes its place, under the same id.
   if (own.partOf !== undefined && !sees(clusterOfIncidentId(own.partOf))) return undefined
   const visible = dependents.filter(({ clusterId }) => sees(clusterId))
@@ -308,7 +306,6 @@ export function visibleCard(whole: Incident, sees: Sees): Incident | undefined {
   if (sees(own.clusterId))
     return {
       ...shown,
-      ...(impact && { impact }),
       ...(laggingIds && { laggingIds }),
       ...(lostWrites && { lostWrites }),
       ...(changedFirst && { changedFirst }),

@@ -279,7 +279,7 @@ export function deedsOf({
 
 /** Returns the title with a full stop, for running text. */
 export const titleSentence = ({ title }: Judgement): LocalizedMessage =>
-  // The title of an earlier release is a sentence already.
+  // Any other title, such as that of a lone alert, is a sentence already.
   title.key.startsWith('title.')
     ? { ...title, key: 'field.sentence', parameters: { ...title.parameters, titleKey: title.key } }
     : title

@@ -146,7 +146,7 @@ export interface Judgement {
   readonly toRepair: readonly PendingRepair[]
   /** The incident's fault is still there, whether or not a member needs a repair. */
   readonly isFaultPresent?: true
-  /** A claim without a proof is unknown. Absent in the recordings and responses of earlier releases. */
+  /** A claim without a proof is unknown. Absent if nothing was judged, as for a lone alert. */
   readonly proofs?: Proofs
   /** Null if nothing is left to do. */
   readonly nextStep: NextStep | null

@@ -76,7 +76,7 @@ export function isClusterSilenced(
   activeSilences: readonly Silence[],
   { alerts, incidents }: OpenRecords,
 ): boolean {
-  if (silenceEndMs(activeSilences, { clusterId, nodeId: null, peerId: null, code: null }) !== null) return true
+  if (silenceEndMs(activeSilences, { clusterId, members: [], peerId: null, code: null }) !== null) return true
   return alerts.length > 0
     ? alerts.every(({ silencedUntilMs }) => silencedUntilMs !== null)
     : incidents.length > 0 && incidents.every(({ isSilenced }) => isSilenced)

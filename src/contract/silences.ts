@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import { call, stream, type Sees } from './define'
 import { clusterId, timeMs } from './fields'
-import { alertMembersOf, type AlertState } from './health'
+import type { AlertState } from './health'
 import { marked } from './marks'
 
 export const SILENCE_LIMITS = {
@@ -57,9 +57,7 @@ export const isSilenceActive = ({ fromMs, untilMs, enabled }: Silence, atMs: num
 /** True if the silence was scheduled in advance, as a maintenance window. */
 export const isMaintenance = ({ fromMs, beganAtMs = fromMs, createdAtMs }: Silence): boolean => beganAtMs > createdAtMs
 
-export type Silenceable = Pick<AlertState, 'clusterId' | 'nodeId' | 'peerId' | 'members'> & {
-  readonly code: string | null
-}
+export type Silenceable = Pick<AlertState, 'clusterId' | 'members' | 'peerId'> & { readonly code: string | null }
 
 /**
  * Returns until when an alert is silenced, or null if it is not. A link alert is silenced if either end is. An alert
@@ -75,9 +73,7 @@ export function silenceEndMs(
   )
   const latest = (matches: (members: readonly string[]) => boolean): number =>
     Math.max(0, ...matching.flatMap((each) => (matches(each.members) ? [each.untilMs] : [])))
-  const ends = alertMembersOf(alert).map(({ id, name }) =>
-    latest((members) => members.includes(id) || members.includes(name)),
-  )
+  const ends = alert.members.map(({ id, name }) => latest((members) => members.includes(id) || members.includes(name)))
   const ofMembers = alert.peerId === null && ends.length > 0 ? [Math.min(...ends)] : ends
   return (
     Math.max(

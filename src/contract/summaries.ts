@@ -30,15 +30,9 @@ export type SummaryPace = (typeof SUMMARY_PACES)[keyof typeof SUMMARY_PACES]
 export interface OverviewMetrics extends Readonly<
   Record<'requests' | 'commit' | 'lag' | 'lagBytes', Measured<number>>
 > {
-  /** Omitted by older sites. */
-  readonly lagSeconds?: Measured<number>
-  /** What pages show; the three fields above are the engine's own figures. Read it with `lagOfSummary`. */
-  readonly replicationLag?: ReplicationLag
+  /** What pages show. `lag` and `lagBytes` are the engine's own figures, which a hub of 0.7 requires. */
+  readonly replicationLag: ReplicationLag
 }
-
-/** An older site sends only the engine's own figures. */
-export const lagOfSummary = ({ replicationLag, lagSeconds, lagBytes, lag }: OverviewMetrics): ReplicationLag =>
-  replicationLag ?? { seconds: lagSeconds ?? unknown('not-reported'), isEstimate: false, bytes: lagBytes, entries: lag }
 
 /** `built`: how many members it can lose when all are up. `short`: it lacks `n` members for a quorum. */
 export type OverviewMargin =
@@ -55,7 +49,6 @@ export interface MemberSummary {
   readonly places: readonly string[]
 }
 
-/** Older sites omit the optional fields. */
 export interface ClusterSummary extends OverviewMetrics {
   readonly clusterId: string
   readonly status: Status
@@ -66,15 +59,15 @@ export interface ClusterSummary extends OverviewMetrics {
   readonly silentSinceMs?: number | null
   /** Null if unknown. */
   readonly canLose: number | null
-  readonly evidence?: NonNullable<ClusterDerivation['evidence']>['kind']
+  readonly evidence: NonNullable<ClusterDerivation['evidence']>['kind']
   /** The message that words the evidence. It states no age, which would be wrong by the time it is read. */
-  readonly evidenceKey?: string | null
-  readonly roster?: Roster
-  readonly members?: readonly MemberSummary[]
+  readonly evidenceKey: string | null
+  readonly roster: Roster
+  readonly members: readonly MemberSummary[]
   /** Null if it has none, or several. */
-  readonly leaderId?: string | null
+  readonly leaderId: string | null
   /** Of the database behind a manager. */
-  readonly databaseVersion?: string | null
+  readonly databaseVersion: string | null
   readonly margin: OverviewMargin | null
   /** The age at which an observation is stale. It follows the poll interval. */
   readonly staleAfterMs: number
@@ -103,7 +96,7 @@ export function overviewMetricsOf(
   moment: ClusterMoment | null,
   derivation: ClusterDerivation | null,
   traffic?: EngineMetricName,
-): Required<OverviewMetrics> {
+): OverviewMetrics {
   const reachableIds = new Set(
     derivation?.topology.nodes.flatMap(({ id, stale, reachability }) => (!stale && reachability === 'ok' ? [id] : [])),
   )
@@ -111,7 +104,7 @@ export function overviewMetricsOf(
     (moment?.observations ?? []).map((each) =>
       reachableIds.has(each.nodeId) ? memberMetricOf(each, name) : unknown('unreachable'),
     )
-  const longest = (unit: 'entries' | 'bytes' | 'seconds'): Measured<number> =>
+  const longest = (unit: 'entries' | 'bytes'): Measured<number> =>
     combined(
       (derivation?.lag ?? []).map((lag) => (reachableIds.has(lag.nodeId) ? lag[unit] : unknown('unreachable'))),
       Math.max,
@@ -127,7 +120,6 @@ export function overviewMetricsOf(
     commit: combined(metricValues('commit-p99-ms'), Math.max),
     lag: longest('entries'),
     lagBytes: longest('bytes'),
-    lagSeconds: longest('seconds'),
     replicationLag: clusterLagOf(derivation),
   }
 }
@@ -177,7 +169,7 @@ export function summarize(
   { state, need, sentence, writes, isReadOnly, isDependencyAtRisk, isOnlySlow, margin }: Status,
   traffic?: EngineMetricName,
 ): ClusterSummary {
-  const { requests, commit, lag, lagBytes, lagSeconds, replicationLag } = overviewMetricsOf(moment, derivation, traffic)
+  const { requests, commit, lag, lagBytes, replicationLag } = overviewMetricsOf(moment, derivation, traffic)
   const isCurrent = state !== 'stopped' && state !== 'behind'
   const evidence = isCurrent ? derivation.evidence : undefined
   const version = moment.observations.map(({ extras }) => extras['databaseVersion']).find(Boolean)
@@ -207,7 +199,6 @@ export function summarize(
     commit: rounded(commit),
     lag: rounded(lag),
     lagBytes: rounded(lagBytes),
-    lagSeconds: rounded(lagSeconds),
     replicationLag: {
       seconds: rounded(replicationLag.seconds),
       isEstimate: replicationLag.isEstimate,

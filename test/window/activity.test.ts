@@ -71,7 +71,7 @@ async function pass(ms: number): Promise<void> {
 
 async function show({ named = NAMED, role = 'admin', query = '', content = (): VNode => h(Page, { clusterId: 'c' }) }) {
   const fake = createFakeConsole('empty', false)
-  const caller = { name: 'vera', role, clusters: null, isSignedIn: true }
+  const caller = { name: 'vera', role, clusters: null, sites: [], isSignedIn: true }
   fake.script({
     calls: { 'activity.read': UNNAMED, 'activity.readNamed': named, 'access.caller': caller },
     streams: {},

@@ -30,6 +30,7 @@ const alertsOf = ({ clusterId, untilMs, parts, advice, judgement }: Incident): P
       firedAtMs: atMs,
       resolvedAtMs: null,
       by: [],
+      members: [],
       acknowledged: null,
       silencedUntilMs: null,
     }))

@@ -20,7 +20,7 @@ export interface Status extends Pick<
   ClusterDerivation,
   'state' | 'need' | 'sentence' | 'writes' | 'isReadOnly' | 'isDependencyAtRisk' | 'isOnlySlow'
 > {
-  /** Omitted by older servers. */
+  /** Omitted if the state is not derived from the members. */
   readonly margin?: Pick<QuorumMargin, 'canLose'>
 }
 

@@ -453,7 +453,7 @@ export interface ClusterDerivation extends Omit<GroupDerivation, 'groupId' | 'st
   readonly ownWrites?: Writes
   /** Only slow writes keep `need` from being `well`. */
   readonly isOnlySlow?: true
-  /** Omitted by older servers. */
+  /** Added by the last step of `derive`. */
   readonly evidence?: WriteEvidence
 }
 

@@ -11,7 +11,7 @@ import {
 } from '#contract/diagnosis'
 import { entryText } from '#contract/logs'
 import { areTranslations, isTranslations } from '#core/base'
-import { alertMembersOf, type AlertState } from '#contract/health'
+import type { AlertState } from '#contract/health'
 import type { RecordedEvent } from '#contract/history'
 import type { Incident } from '#contract/incidents'
 import { causeSentence, mapClaims, type Judgement, type NextStep } from '#contract/judgement'
@@ -50,7 +50,7 @@ export function publicAlert(alert: AlertState, cluster: string | null) {
     phase,
     nodeId,
     peerId,
-    members: alertMembersOf(alert),
+    members: alert.members,
     sinceMs,
     firedAtMs,
     resolvedAtMs,
@@ -135,7 +135,6 @@ function publicJudgement(judgement: Judgement, incidentId: string, nameOf: NameO
 export const publicIncident = (
   {
     judgement,
-    impact: _impact,
     clusterJudgements: _parts,
     escalationIds: _ids,
     noticedAtMs: _noticed,

@@ -3,7 +3,7 @@ import type { RecordedEvent } from '#contract/history'
 import type { Incident } from '#contract/incidents'
 import { notificationMessages } from '#contract/judgement-fields'
 import { isRunning, type Run } from '#contract/plans'
-import { alertMembersOf, type AlertState } from '#contract/health'
+import type { AlertState } from '#contract/health'
 import type { Trigger } from '#contract/triggers'
 import type { Happening } from '../alerting/happenings'
 import { formatInEnglish } from '../engines/messages'
@@ -101,7 +101,7 @@ export class Occurrences {
           id,
           code,
           sinceMs,
-          members: alertMembersOf(alert).map(({ name }) => name),
+          members: alert.members.map(({ name }) => name),
           isSilenced: silencedUntilMs !== null,
           ...(alert.isNoLongerObserved && { isNoLongerObserved: true }),
         },

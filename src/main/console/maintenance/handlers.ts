@@ -1,7 +1,6 @@
 /** Joins host maintenance to the other modules. */
 import { hostname, networkInterfaces } from 'node:os'
 import * as v from 'valibot'
-import { alertMembersOf } from '#contract/health'
 import { maintenanceSchema } from '#contract/maintenance'
 import { nameKey } from '#core/base'
 import { addressHostOf, sshHostOf } from '#core/observe'
@@ -79,7 +78,7 @@ export function openMaintenance(
         .open(clusterId)
         .filter((alert) => alert.silencedUntilMs !== null && alert.sinceMs >= sinceMs && !alert.needsAcknowledgement)
         .filter(({ phase }) => phase === 'firing')
-        .some((alert) => alertMembersOf(alert).some(({ id }) => id === memberId)),
+        .some((alert) => alert.members.some(({ id }) => id === memberId)),
   }
   const reservations = new Reservations(list, ports)
   routes.isReserved = (clusterId, memberId) => reservations.in(clusterId).has(memberId)

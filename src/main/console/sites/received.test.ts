@@ -18,6 +18,13 @@ test.each([
   expect(shown).not.toContain('sesame')
 })
 
+test('an alert that the site has stored without members gets them', () => {
+  const sentence = { key: 'down', parameters: {} }
+  const alert = { id: 'c/a/1', clusterId: 'c', code: 'node-failed', severity: 'warning', phase: 'resolved', sentence }
+  const sent = [{ ...alert, sinceMs: 1, silencedUntilMs: null, nodeId: 'n1', peerId: null }]
+  expect(received('eu', 'health.list', sent)).toMatchObject([{ members: [{ id: 'n1', name: 'n1' }] }])
+})
+
 test('rejects a malformed result', () => {
   expect(() => received('eu', 'incidents.get', { id: 'i' })).toThrow('Invalid')
 })

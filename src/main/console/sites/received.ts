@@ -1,5 +1,6 @@
-/** Checks and redacts what a site sends. One of an earlier release quotes secrets that this release does not. */
+/** Checks and redacts what a site sends. One of 0.7 quotes secrets that this release does not. */
 import * as v from 'valibot'
+import { withMembers, type AlertState } from '#contract/health'
 import type { ReadinessFinding, Parameters, Readiness } from '#contract/readiness'
 import { mapText, redactFields, redactSetting } from '#core/base'
 import { OBSERVED_TEXTS } from '#core/observation'
@@ -15,6 +16,7 @@ const SCHEMAS: Readonly<Record<string, v.GenericSchema>> = {
   'incidents.get': incidentSchema,
 }
 
+const ALERTS = /^health\.(list|at|watch)$/
 const OF_MESSAGES = ['parameters', 'localized']
 /** By the name of a call or stream, the fields that the console's own stores redact. */
 const QUOTES: readonly (readonly [RegExp, readonly string[]])[] = [
@@ -61,5 +63,6 @@ export function received(site: string, name: string, sent: unknown): unknown {
   if (name === 'readiness.parameters') return redactParameters(value as Parameters)
   if (name === 'readiness.get') return redactReadiness(value as Readiness)
   const quotes = QUOTES.find(([names]) => names.test(name))?.[1]
-  return quotes ? redactFields(value, quotes) : value
+  const whole = ALERTS.test(name) ? (v.parse(alertsSchema, value) as unknown as AlertState[]).map(withMembers) : value
+  return quotes ? redactFields(whole, quotes) : whole
 }

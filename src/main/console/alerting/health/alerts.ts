@@ -93,6 +93,7 @@ export function createPendingAlert(issue: HealthIssue, atMs: number): AlertState
     phase: 'pending',
     nodeId: issue.nodeId ?? null,
     peerId: issue.peerId ?? null,
+    members: [issue.nodeId, issue.peerId].flatMap((id) => (id === undefined ? [] : { id, name: id })),
     sinceMs: atMs,
     firedAtMs: null,
     resolvedAtMs: null,

@@ -3,7 +3,6 @@ import type { EngineRule } from '#contract/engines'
 import {
   CONSOLE_ALERTS_ID,
   isFiringUnsilenced,
-  alertMembersOf,
   type AlertMember,
   type AlertRule,
   type AlertState,
@@ -82,10 +81,7 @@ export type AlertTransition =
  */
 const STORM = { alerts: 50, publishIntervalMs: 1_000 } as const
 
-const memberIdsKey = (alert: AlertState): string =>
-  alertMembersOf(alert)
-    .map(({ id }) => id)
-    .join()
+const memberIdsKey = (alert: AlertState): string => alert.members.map(({ id }) => id).join()
 const mostSevereFirst = (left: AlertState, right: AlertState): number =>
   Number(right.phase === 'firing') - Number(left.phase === 'firing') ||
   SEVERITIES.indexOf(right.severity) - SEVERITIES.indexOf(left.severity) ||
@@ -409,7 +405,6 @@ export class Health {
     return (
       silenceEndMs(this.activeSilences, {
         clusterId,
-        nodeId,
         code,
         peerId: null,
         members: this.resolveMembers(clusterId, nodeId === null ? [] : [nodeId]),
@@ -439,7 +434,10 @@ export class Health {
     if (known.length === 0) return ok(members)
     // A member that has left may still have an alert, or be in the silence that is changed.
     const names = [
-      ...[...known, ...this.open(clusterId ?? undefined).flatMap(alertMembersOf)].flatMap(({ id, name }) => [id, name]),
+      ...[...known, ...this.open(clusterId ?? undefined).flatMap(({ members }) => members)].flatMap(({ id, name }) => [
+        id,
+        name,
+      ]),
       ...(previous?.clusterId === clusterId ? previous.members : []),
     ]
     const found = members.map((member) => filterByName(names, member, (name) => [name]))
@@ -511,7 +509,7 @@ export class Health {
   }
 
   private resolveMembers(clusterId: string, ids: readonly string[]): AlertMember[] {
-    const known = this.members.get(clusterId) ?? this.open(clusterId ?? undefined).flatMap(alertMembersOf)
+    const known = this.members.get(clusterId) ?? this.open(clusterId ?? undefined).flatMap(({ members }) => members)
     return ids.map((id) => ({ id, name: known.find((each) => each.id === id)?.name ?? id }))
   }
 
@@ -536,7 +534,6 @@ export class Health {
       silencedUntilMs: silenceEndMs(this.silencesFor(clusterId, key), {
         clusterId,
         code,
-        nodeId: nodeId ?? null,
         peerId: peerId ?? null,
         members,
       }),

@@ -2,7 +2,7 @@
  * Stores the current state of each alert and all of its transitions, so that past moments show the alerts of their
  * time.
  */
-import type { AlertState } from '#contract/health'
+import { withMembers, type AlertState } from '#contract/health'
 import { redactFields } from '#core/base'
 import type { Sqlite } from './database'
 import { prepared } from './statements'
@@ -19,7 +19,7 @@ function alertsFrom(texts: readonly unknown[]): AlertState[] {
         'phase' in value &&
         'clusterId' in value &&
         'issueKey' in value
-      return isValid ? [redactFields(value as AlertState, ['parameters', 'localized'])] : []
+      return isValid ? [redactFields(withMembers(value as AlertState), ['parameters', 'localized'])] : []
     } catch {
       return []
     }

@@ -107,7 +107,7 @@ describe('a damaged file', () => {
 
 test('a damaged alert costs neither the others nor the file', () => {
   place.open().close()
-  const sound = { id: 'b', phase: 'resolved', clusterId: 'c1', issueKey: 'b', firedAtMs: 1 }
+  const sound = { id: 'b', phase: 'resolved', clusterId: 'c1', issueKey: 'b', members: [], firedAtMs: 1 }
   new Database(place.file)
     .exec(`INSERT INTO alert VALUES ('a', 'c1', 1, 2, '{'), ('b', 'c1', 1, 2, '${JSON.stringify(sound)}')`)
     .close()

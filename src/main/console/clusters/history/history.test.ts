@@ -291,6 +291,7 @@ describe('alerts and documents', () => {
     phase: 'pending',
     nodeId: 'n1',
     peerId: null,
+    members: [{ id: 'n1', name: 'n1' }],
     sinceMs: START,
     firedAtMs: null,
     resolvedAtMs: null,

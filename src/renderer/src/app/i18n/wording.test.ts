@@ -57,7 +57,7 @@ it.each([
     code: advice.replace('advice.', ''),
     advice,
     nodeId,
-    peerId: null,
+    members: nodeId === null ? [] : [{ id: nodeId, name: nodeId }],
     sentence: { key, parameters: {} },
   }
   expect(stepOfAlert(alert, [{ code: 'some.rule', opens: 'hosts' }]).action).toEqual({ kind: 'open', target })

@@ -75,6 +75,7 @@ export function alertsAt(cluster: FakeCluster, atMs: number): readonly AlertStat
     phase: fires ? 'firing' : 'pending',
     nodeId: issue.nodeId ?? null,
     peerId: issue.peerId ?? null,
+    members: [issue.nodeId, issue.peerId].flatMap((id) => (id === undefined ? [] : { id, name: id })),
     sinceMs,
     firedAtMs: fires ? sinceMs + PENDING_MS : null,
     resolvedAtMs: null,

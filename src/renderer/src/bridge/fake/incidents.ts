@@ -1,6 +1,6 @@
 /** The incidents of a fake cluster: one for each member that was killed or paused. */
 import { INCIDENT_PART_KINDS, type Incident, type IncidentPart } from '#contract/incidents'
-import { withJudgement } from '#contract/judgement-fallback'
+import { withJudgement } from '#contract/incident.fixture'
 import { memoizeByVersion, type FakeCluster } from './cluster'
 import { alertsAt, eventsOf } from './history'
 

@@ -432,7 +432,7 @@ function systemHandlers(fakeState: FakeState): PartialHandlers {
     notices: [],
   }
   return {
-    'access.caller': () => ok({ name: 'demo (browser)', role: 'admin', clusters: null, isSignedIn: false }),
+    'access.caller': () => ok({ name: 'demo (browser)', role: 'admin', clusters: null, sites: [], isSignedIn: false }),
     'tokens.list': () => ok([]),
     'engines.known': () =>
       ok([

@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createApp } from 'vue'
 import type { AlertState } from '#contract/health'
 import type { Incident, IncidentPart } from '#contract/incidents'
-import { withJudgement } from '#contract/judgement-fallback'
+import { withJudgement } from '#contract/incident.fixture'
 import { createConsoleClient } from '#wire/client'
 import { createFakeConsole } from '../../bridge/fake/serve'
 import { useAlerts } from '../alerts/alerts'
@@ -82,6 +82,7 @@ describe('incidents at a moment', () => {
 
   const alert = (id: string, given: Partial<AlertState> = {}) =>
     ({
+      members: [],
       id,
       sinceMs: 1,
       firedAtMs: 1,

@@ -1,7 +1,6 @@
 /** Incidents as lists show them: each once, with its alerts and its state. `viewMs` is null while live. Pure. */
-import { alertMembersOf, awaitsAcknowledgement, type AlertState } from '#contract/health'
+import { awaitsAcknowledgement, type AlertState } from '#contract/health'
 import { isNoLongerObserved, type Acknowledgement, type Incident } from '#contract/incidents'
-import { withJudgement } from '#contract/judgement-fallback'
 import { SEVERITIES } from '#contract/receivers'
 import { stepOfAlert, type AdvisingRule } from '../operations/advice'
 import { endingOf, isOpenAt, type IncidentStatus } from './model'
@@ -26,14 +25,14 @@ function stateOf(incident: Incident, alerts: readonly AlertState[], viewMs: numb
 }
 
 function incidentOfAlert(alert: AlertState, rules: readonly AdvisingRule[]): Incident {
-  const card: Omit<Incident, 'judgement'> = {
+  return {
     id: alert.id,
     clusterId: alert.clusterId,
     sinceMs: alert.sinceMs,
     untilMs: alert.resolvedAtMs,
     need: alert.severity === 'critical' ? 'needs-you' : 'watch',
     cause: alert.code,
-    nodeIds: alertMembersOf(alert).map(({ id }) => id),
+    nodeIds: alert.members.map(({ id }) => id),
     faultIds: [],
     alertIds: [alert.id],
     what: [alert.sentence],
@@ -43,17 +42,24 @@ function incidentOfAlert(alert: AlertState, rules: readonly AdvisingRule[]): Inc
     parts: [{ atMs: alert.firedAtMs ?? alert.sinceMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id }],
     counts: { fault: 0, member: 0, election: 0, link: 0, alert: 1, unseen: 0 },
     isSilenced: alert.silencedUntilMs !== null,
-  }
-  return {
-    ...card,
-    judgement: { ...withJudgement(card).judgement, severity: alert.severity, nextStep: stepOfAlert(alert, rules) },
+    judgement: {
+      severity: alert.severity,
+      title: alert.sentence,
+      cause: null,
+      writes: { state: 'unknown', isPartial: false, sinceMs: null, untilMs: null, downtime: null },
+      lostWrites: null,
+      toRepair: [],
+      nextStep: stepOfAlert(alert, rules),
+      occurrences: 1,
+      actions: [],
+    },
   }
 }
 
 /** False if it only stands for an alert without an incident. The console then has no report or notes for it. */
 export const isRecorded = ({ id, alertIds }: Incident): boolean => !alertIds.includes(id)
 
-/** Oldest first. Only its alerts have them if it is not recorded, or comes from an earlier release. */
+/** Oldest first. Only its alerts have them if its card has none, as for a lone alert. */
 export const acknowledgementsOf = ({ incident, alerts }: IncidentRow): readonly Acknowledgement[] =>
   incident.acknowledgements ??
   alerts

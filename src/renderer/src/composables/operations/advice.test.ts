@@ -8,6 +8,7 @@ it.each([
   ['quota', {}, { kind: 'operation', verb: 'free-space' }],
   ['lag', {}, { kind: 'open', target: 'member' }],
 ])('the alert %s with %j, outside an incident, follows its rule', (code, parameters, action) => {
-  const alert = { clusterId: 'c', code, advice: '', nodeId: 'a', peerId: null, sentence: { key: 'issue', parameters } }
+  const members = [{ id: 'a', name: 'a' }]
+  const alert = { clusterId: 'c', code, advice: '', nodeId: 'a', members, sentence: { key: 'issue', parameters } }
   expect(stepOfAlert(alert, [{ code: 'x.stuck', verb: 'restart' }]).action).toMatchObject(action)
 })

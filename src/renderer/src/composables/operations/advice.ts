@@ -1,11 +1,11 @@
 /** The next step for an alert that belongs to no incident. An incident's own step is in its judgement. */
 import type { EngineRule } from '#contract/engines'
-import { alertMembersOf, type AlertState } from '#contract/health'
+import type { AlertState } from '#contract/health'
 import type { NextAction, NextStep } from '#contract/judgement'
 import { sharedRule } from '#core/observe'
 import { adviceTargetOf } from '#core/observe/advice-targets'
 
-type Alert = Pick<AlertState, 'clusterId' | 'code' | 'advice' | 'nodeId' | 'peerId' | 'members' | 'sentence'>
+type Alert = Pick<AlertState, 'clusterId' | 'code' | 'advice' | 'nodeId' | 'members' | 'sentence'>
 export type AdvisingRule = Pick<EngineRule, 'code' | 'opens' | 'verb'>
 
 function actionOf({ code, advice, nodeId, sentence }: Alert, rules: readonly AdvisingRule[]): NextAction {
@@ -26,7 +26,7 @@ function actionOf({ code, advice, nodeId, sentence }: Alert, rules: readonly Adv
 
 export function stepOfAlert(alert: Alert, rules: readonly AdvisingRule[]): NextStep {
   const { clusterId, code, advice, nodeId, sentence } = alert
-  const member = alertMembersOf(alert).find(({ id }) => id === nodeId)
+  const member = alert.members.find(({ id }) => id === nodeId)
   return {
     code,
     sentence: { key: advice, parameters: sentence.parameters },

@@ -46,7 +46,7 @@ export const useAccess = defineStore('access', () => {
   const canAllBeside = (needed: Access, clusterId: string): boolean =>
     clusters.byId(clusterId)?.site === undefined ? canAll(needed) : can(needed, clusterId)
   const managesSites = computed(
-    () => !identity.value?.isSignedIn || (canAll('admin') && Boolean(identity.value.sites?.length)),
+    () => !identity.value?.isSignedIn || (canAll('admin') && identity.value.sites.length > 0),
   )
   return { identity, isLoaded, can, canQuote, canAll, canAllBeside, managesSites }
 })

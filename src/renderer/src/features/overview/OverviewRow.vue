@@ -4,7 +4,6 @@ import { computed } from 'vue'
 import type { Span } from '#contract/availability'
 import { replicationLagText } from '#contract/lag-text'
 import { PEAK_FIGURES, type PeakFigure } from '#contract/peaks'
-import { lagOfSummary } from '#contract/summaries'
 import { isUnknown, unknown, type Measured } from '#core/observation'
 import { useFormat, useHistorySubscription, useMoments, useRanking, useTime } from '../../composables'
 import { useStable } from '../../composables/moments/useStable'
@@ -65,7 +64,7 @@ const cells = useStable((): { margin: Measured<string> } & Partial<Record<PeakFi
   if (summary.value === null || summary.value.status.state === 'behind') return { margin: unknown('not-measured') }
   const { traffic } = terms.own.value
   const { requests, margin } = summary.value
-  const lag = replicationLagText(lagOfSummary(summary.value))
+  const lag = replicationLagText(summary.value.replicationLag)
   return {
     margin:
       margin === null || condition === 'unknown'

@@ -33,7 +33,7 @@ const isLanguageLocked = computed(() => isDeclared('language') && !access.identi
         <dd>{{ labelIn(ACCESS_ROLE_LABELS, access.identity.role) }}</dd>
         <dt>{{ tr`Clusters` }}</dt>
         <dd>{{ access.identity.clusters?.join(', ') ?? tr`All clusters` }}</dd>
-        <template v-if="access.identity.sites?.length">
+        <template v-if="access.identity.sites.length > 0">
           <dt>{{ tr`Sites` }}</dt>
           <dd>{{ access.identity.sites.join(', ') }}</dd>
         </template>

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import * as v from 'valibot'
 import { diagnosisMessages, rootCauseOf } from '#contract/diagnosis'
 import { timeMs } from '#contract/fields'
-import { alertMembersOf, type AlertState } from '#contract/health'
+import type { AlertState } from '#contract/health'
 import type { Incident, ReportLanguage } from '#contract/incidents'
 import { fieldRows } from '#contract/judgement-fields'
 import { judgementMessage } from '#contract/judgement-messages'
@@ -67,9 +67,7 @@ function alertAnnotations({ sentence, cause, advice }: AlertState, wording: Word
 
 export function alertLetter(alert: AlertState, wording: Wording): Letter {
   const { code, clusterId, issueKey, severity } = alert
-  const member = alertMembersOf(alert)
-    .map(({ name }) => name)
-    .join(',')
+  const member = alert.members.map(({ name }) => name).join(',')
   return {
     labels: {
       alertname: code,

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import type { AlertState } from '#contract/health'
 import type { Incident } from '#contract/incidents'
-import { withJudgement } from '#contract/judgement-fallback'
+import { withJudgement } from '#contract/incident.fixture'
 import { english } from '#core/base'
 import { inMemoryCollections } from '../collections.fixture'
 import { Receivers, type ReceiversPorts } from './receivers'
@@ -26,6 +26,7 @@ export const alert = (name: string, change: Partial<AlertState> = {}): AlertStat
   phase: 'firing',
   nodeId: name,
   peerId: null,
+  members: [{ id: name, name }],
   sinceMs: 0,
   firedAtMs: 2_000,
   resolvedAtMs: null,

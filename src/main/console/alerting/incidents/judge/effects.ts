@@ -1,7 +1,7 @@
 /** What an incident has done to one cluster: to its writes, its data and its members. */
 import type { CauseLink } from '#contract/diagnosis'
+import type { LostWrites } from '#contract/incidents'
 import type { JudgedLoss, NamedMember, PendingRepair, WriteImpact } from '#contract/judgement'
-import { judgeLoss } from '#contract/judgement-fallback'
 import { causeByKind } from '#core/observe/causes'
 import { hasLostWrites } from '../failovers'
 import type { BaseIncidentRecord, RecordedLoss } from '../incident-record'
@@ -52,6 +52,19 @@ function writesOf(record: BaseIncidentRecord, chain: readonly CauseLink[]): Writ
     ...common,
     state: stop === undefined && (isDetached || isCutShort || record.abandonedKeys?.length) ? 'unknown' : 'resumed',
   }
+}
+
+/** A count of transactions in the former primary's files outranks the polls, which give only a lower bound. */
+function judgeLoss(
+  { verdict, atLeast, unit, onHost, atMostBytes }: LostWrites,
+  member: NamedMember | null,
+): JudgedLoss {
+  const where = { state: onHost?.state ?? null, member }
+  if (onHost?.count && (onHost.unit === 'transactions' || (verdict === 'lost' && onHost.count >= (atLeast ?? 0))))
+    return { verdict: 'lost', count: onHost.count, unit: onHost.unit, isLowerBound: !!onHost.isLowerBound, ...where }
+  return verdict === 'lost'
+    ? { verdict, count: atLeast, unit: unit === 'entries' ? 'transactions' : unit, isLowerBound: true, ...where }
+    : { verdict, count: null, unit: null, isLowerBound: false, ...where, ...(atMostBytes && { atMostBytes }) }
 }
 
 export function judgedLossOf(record: BaseIncidentRecord, loss: RecordedLoss): JudgedLoss {

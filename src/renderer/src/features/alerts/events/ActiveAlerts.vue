@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The pending and firing alerts, at the head of the list. One that belongs to an incident leads there for advice. */
 import { computed, ref } from 'vue'
-import { alertMembersOf, type AlertState } from '#contract/health'
+import type { AlertState } from '#contract/health'
 import IncidentMark from '#renderer/components/incidents/IncidentMark.vue'
 import NextStepButton from '#renderer/components/incidents/NextStepButton.vue'
 import { useClusters, useFailureFormatter, useMessageFormatter, useTime } from '#renderer/composables'
@@ -31,7 +31,7 @@ function matches(alert: AlertState): boolean {
   return (
     allows(kinds, 'alert-fired') &&
     allows(severities, alert.severity) &&
-    allows(nodeIds, ...alertMembersOf(alert).map(({ id }) => id)) &&
+    allows(nodeIds, ...alert.members.map(({ id }) => id)) &&
     `${sourceOf(alert)} ${alert.code} ${formatMessage(alert.sentence)}`
       .toLowerCase()
       .includes(text.trim().toLowerCase())
