@@ -49,6 +49,7 @@ export const SLOW_TESTS = [
   'src/main/console/operations/host-command.test.ts',
   'src/main/console/operations/operations.test.ts',
   'src/main/console/platform/stored-secret/keyring.test.ts',
+  'src/main/console/readiness/assessment.test.ts',
   'src/main/kubernetes/tunnels.test.ts',
   'src/main/ssh/config/drawn-config.test.ts',
   'src/main/ssh/connection-pool.test.ts',

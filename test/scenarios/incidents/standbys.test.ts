@@ -225,7 +225,9 @@ describe('lost writes', () => {
     expect(cluster.cards()[0]).toContain(
       'lost at least 2 KiB of log that n1 had written but n3 does not have, as seen 500 ms before the failure.',
     )
-    expect(cluster.evaluator.health.open()).toContainEqual(expect.objectContaining({ advice: 'advice.save-former-primary' }))
+    expect(cluster.evaluator.health.open()).toContainEqual(
+      expect.objectContaining({ advice: 'advice.save-former-primary' }),
+    )
     // What it writes once it is back is no loss.
     cluster
       .pass(10, {

@@ -21,7 +21,7 @@ const SELL = shop({ update: 'stock', updates: [{ q: { sku: 7 }, u: { $inc: { sol
 const COLLECTION_SCAN: Situation = {
   isHarmless: true,
   showsActivity: true,
-  healthyMs: 35_000,
+  healthyMs: 27_000,
   async prepare({ db }, leader) {
     await runOn(db, leader.name, STOCK)
     const { engine } = db
