@@ -73,7 +73,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   })
 
   expect(
-    await create('--name', 'demo', '--reads', 'lease', '--forwarding', '--snapshot-after', '5000', '--prefer', 'n1'),
+    await create('demo', '--reads', 'lease', '--forwarding', '--snapshot-after', '5000', '--prefer', 'n1'),
   ).toMatchObject({ code: 0, stdout: expect.stringContaining('Raft') as string })
   await until('it is quorate', 30_000, async () => (await observed('demo')).summary.state === 'quorate')
   expect((await run('cluster', 'options', 'demo')).stdout).toMatch(
