@@ -2,6 +2,10 @@
 import { defineConfig } from 'eslint/config'
 import vue from 'eslint-plugin-vue'
 import tseslint from 'typescript-eslint'
+import { scriptParser } from './tools/vue-scripts.js'
+
+const ROOT = import.meta.dirname
+const scripts = scriptParser(`${ROOT}/tsconfig.web.json`, `${ROOT}/src/renderer/**/*.vue`)
 
 export default defineConfig(
   { ignores: ['**/*.{ts,js,mjs,cjs}', 'out/', 'dist/', 'test-results/'] },
@@ -10,10 +14,9 @@ export default defineConfig(
     extends: [tseslint.configs.recommendedTypeCheckedOnly, vue.configs['flat/recommended']],
     languageOptions: {
       parserOptions: {
-        parser: tseslint.parser,
+        parser: { ts: scripts, '<template>': tseslint.parser },
         extraFileExtensions: ['.vue'],
-        project: './tsconfig.web.json',
-        tsconfigRootDir: import.meta.dirname,
+        tsconfigRootDir: ROOT,
       },
     },
     rules: {
