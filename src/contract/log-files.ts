@@ -111,7 +111,7 @@ const inUtc = (atMs: number): string => `${new Date(atMs).toISOString().slice(0,
 export const skipTextOf = (reason: SkipReason): Text =>
   ({
     empty: t`it is empty`,
-    binary: t`it is a binary file`,
+    binary: t`it is a binary file, or UTF-16 without a byte order mark`,
     'not-a-log': t`it does not look like a log`,
     'other-program': t`it is another program’s log`,
     special: t`it is not a regular file`,

@@ -15,7 +15,7 @@ export function logDecoder(head: Uint8Array, name: string): Result<(bytes: Uint8
   return controls.length > CONTROL_SHARE_MAX * text.length
     ? fail(
         'not-text',
-        t`${name} is a binary file, not a log.`,
+        t`${name} is a binary file, or UTF-16 without a byte order mark.`,
         t`Choose the server’s log, or an archive that holds it.`,
       )
     : ok(streamDecoder(head))

@@ -85,6 +85,11 @@ describe('diagnose --logs', { timeout: 60_000 }, () => {
     expect(Math.abs(report.incidents[0].sinceMs - timeAt(600))).toBeLessThan(2_000)
   })
 
+  it('aligns the timeline by the width of the names on screen', async () => {
+    const { out } = await run({ pg1, 数据库: pg2 })
+    expect(out).toMatch(/\d {2}pg1 {5}\S[^]*\d {2}数据库 {2}\S/)
+  })
+
   it('says which zone it assumed', async () => {
     const local = { pg1: pg1.map((each) => each.replace(' UTC', '')) }
     expect(await reportOf(local, '--timezone', 'Asia/Shanghai')).toMatchObject({
@@ -168,6 +173,7 @@ describe('diagnose --logs', { timeout: 60_000 }, () => {
   it.each<[string, Files, ...string[]]>([
     ['does not look like a log', { notes: ['# Running postgres', 'If the start fails, call us.'] }],
     ['is a binary file', { core: Buffer.from(Array.from({ length: 999 }, (_, at) => at + 1)) }],
+    ['without a byte order mark', { pg1: Buffer.from(pg1.join('\n'), 'utf16le') }],
     ['The log is empty', { pg1: [] }],
     ['damaged or incomplete gzip', { pg1: gzipSync(pg1.join('\n')).subarray(0, 60) }],
     ['could not be detected', { app: ['2026-03-01 12:00:00 hello'] }],

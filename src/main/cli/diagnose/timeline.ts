@@ -14,7 +14,7 @@ import { english, oneLine, truncate } from '#core/base'
 import { formatCount } from '#core/observe'
 import { formatInEnglish } from '#console/engines/messages'
 import { isFitted, paint, screenColumns } from '../../terminal/screen'
-import { wrapped } from '../../terminal/wrap'
+import { padded, widthOf, wrapped } from '../../terminal/wrap'
 import { paragraph } from '../alerts/diagnosis'
 import { localTime } from '../local-time'
 
@@ -48,11 +48,11 @@ const headOfError = (error: OtherError): string =>
 
 /** Each has its line below it, and each day its heading. */
 function rowsOf<Row extends Repeated>(rows: readonly Row[], headOf: (row: Row) => string, omitted: number): string[] {
-  const width = Math.max(...rows.map(({ member }) => member.length))
+  const width = Math.max(...rows.map(({ member }) => widthOf(oneLine(member))))
   const lines = rows.flatMap((row, at) => {
     const { atMs, member, line } = row
     const isNewDay = !isUndated(atMs) && dayOf(atMs) !== dayOf(rows[at - 1]?.atMs ?? 0)
-    const lead = `  ${isUndated(atMs) ? '' : `${clockOf(atMs)}  `}${oneLine(member).padEnd(width)}  `
+    const lead = `  ${isUndated(atMs) ? '' : `${clockOf(atMs)}  `}${padded(oneLine(member), width)}  `
     return [
       ...(isNewDay ? [`  ${dayOf(atMs)}`] : []),
       ...wrapped(lead + oneLine(headOf(row)), INDENT),
