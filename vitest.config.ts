@@ -55,9 +55,19 @@ const ALONE = [
   'strangers/*',
 ].map((name) => `test/integration/${name}.test.ts`)
 /** Long tests of managed clusters, for which CI has no time. The nightly parts run them with their variants. */
-const MANAGED = ['kinds', 'maelstrom', 'options', 'pbft', 'probe-kinds', 'theory'].map(
-  (name) => `test/integration/${name}.test.ts`,
-)
+const MANAGED = [
+  'damage',
+  'damaged-members',
+  'hosts/histories',
+  'kinds',
+  'maelstrom',
+  'members',
+  'options',
+  'pbft',
+  'probe-kinds',
+  'recovery',
+  'theory',
+].map((name) => `test/integration/${name}.test.ts`)
 /** The one test of real processes that `npm test` runs. */
 const CLUSTER = 'test/integration/sandbox.test.ts'
 /** Real engines. */

@@ -336,7 +336,7 @@ export const PARTS = {
     about: 'Clients of a managed cluster on SSH hosts, while links, hosts and the console fail',
     argv: vitest(
       '--project=nightly',
-      '--project=together',
+      '--project=managed',
       'test/integration/hosts/histories.test.ts',
       'test/nightly/hosts',
     ),

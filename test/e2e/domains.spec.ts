@@ -4,7 +4,7 @@ import { expect, test } from './support'
 import { command } from './support/command'
 import { accessibilityOf, inBothThemes, leaderOf, openCluster, QUORATE, search, sentence } from './support/story'
 
-test('two of three members share a zone', async ({ quorate }) => {
+test('two of three members share a zone @variant', async ({ quorate }) => {
   test.skip(!etcdInstalled())
   const { page } = quorate
   const impact = (...names: string[]) =>

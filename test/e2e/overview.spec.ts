@@ -7,7 +7,9 @@ import { accessibilityOf, inBothThemes } from './support/story'
 const CLUSTERS = 20
 const CLICKS_MAX = 5
 
-test('five clicks lead from 20 clusters to the job behind the highest lag of the last hour', async ({ quorate }) => {
+test('five clicks lead from 20 clusters to the job behind the highest lag of the last hour @variant', async ({
+  quorate,
+}) => {
   const fleet = await startFleet(CLUSTERS)
   try {
     const clusterIds = await attachFleet(quorate.dataDirectory, fleet)

@@ -7,7 +7,7 @@ import { EtcdTestCluster, etcdInstalled } from '../integration/support/etcd-clus
 import { expect, screenshotPath, test } from './support'
 import { goToSection, goTo } from './support/story'
 
-test('charts reach back with a Prometheus and say so, and the settings tell of a port in use', async ({
+test('charts reach back with a Prometheus and say so, and the settings tell of a port in use @variant', async ({
   quorate: { page, dataDirectory, complaints },
 }) => {
   test.skip(

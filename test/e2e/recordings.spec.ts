@@ -63,7 +63,7 @@ async function step(page: Page, seconds: number): Promise<void> {
       .press(seconds < 0 ? 'ArrowLeft' : 'ArrowRight')
 }
 
-test('a failover is exported, and plays the same elsewhere', async ({ quorate, transport }) => {
+test('a failover is exported, and plays the same elsewhere @variant', async ({ quorate, transport }) => {
   test.skip(!etcdInstalled(), 'There is no etcd on this machine. Install it with: apt-get install etcd-server')
   test.setTimeout(180_000)
   const file = path.join(temporaryFolder('recording'), 'failover.qrec')

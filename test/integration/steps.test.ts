@@ -7,6 +7,7 @@ import { beforeAll, test } from 'vitest'
 import { ENGINES } from '../steps/world'
 import { bundle } from '../tapes/bundle'
 import { plant } from '../tapes/planted'
+import { variants } from '../variants'
 
 const OUT = path.resolve('out/steps')
 const PROGRAM = path.join(OUT, 'model.mjs')
@@ -18,11 +19,14 @@ async function explore(program: string, ...argv: string[]) {
 
 beforeAll(async () => void (await bundle(path.resolve('test/steps/main.ts'), PROGRAM)))
 
-test.concurrent.for(Object.keys(ENGINES))('the steps for %s keep all five properties', async (engine, { expect }) => {
-  const { worlds, violations } = await explore(PROGRAM, engine)
-  expect(violations).toEqual([])
-  expect(worlds).toBeGreaterThan(800)
-})
+test.concurrent.for(variants(...Object.keys(ENGINES)))(
+  'the steps for %s keep all five properties',
+  async (engine, { expect }) => {
+    const { worlds, violations } = await explore(PROGRAM, engine)
+    expect(violations).toEqual([])
+    expect(worlds).toBeGreaterThan(800)
+  },
+)
 
 const BUGS = [
   {

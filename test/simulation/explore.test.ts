@@ -88,7 +88,7 @@ describe('every state of a small cluster is safe', () => {
 describe('fingerprints capture all relevant state', () => {
   const BOUND = { ...TINY, crashesMax: 1, statesMax: 15_000 }
   it.runIf(ALL_VARIANTS)('in Raft', () => expectAudited(raftSubject(), { ...BOUND, termsMax: 2, beatsMax: 1 }, 11))
-  it('in Paxos', () => expectAudited(paxosSubject(), { ...BOUND, termsMax: 2 }, 2))
+  it.runIf(ALL_VARIANTS)('in Paxos', () => expectAudited(paxosSubject(), { ...BOUND, termsMax: 2 }, 2))
   it.runIf(ALL_VARIANTS)('in PBFT', () => expectAudited(pbftSubject(), { ...BOUND, nodes: 4, termsMax: 2 }, 14))
 })
 

@@ -13,8 +13,8 @@ const DOCUMENTS = 100_000
 const HOLD_MS = 800
 const LAYOUT = { members: [{}, { priority: 0, votes: 0 }] }
 
-describe.skipIf(!hasMongodb())('the activity of MongoDB', () => {
-  test('updates scan a collection, and at night also wait for a transaction and a secondary', async () => {
+describe.runIf(ALL_VARIANTS && hasMongodb())('the activity of MongoDB', () => {
+  test('updates scan a collection, then wait for a transaction and a secondary', async () => {
     const set = await ReplicaSet.start(LAYOUT)
     const [primary = '', secondary = ''] = set.names
     const privileges = [{ resource: { cluster: true }, actions: ['inprog'] }]
@@ -50,7 +50,6 @@ describe.skipIf(!hasMongodb())('the activity of MongoDB', () => {
     })
     expect(scan.statement).toMatch(/regexMatch(?!.*secret)/)
     expect(await watched.firedSince(startMs)).not.toContainEqual(expect.stringMatching(/^client-/))
-    if (!ALL_VARIANTS) return
 
     const batch = await set.connect(primary, APPLICATION, 'batch')
     const [lsid, turn] = [{ id: new UUID() }, { number: 0, isHolding: true }]
@@ -71,24 +70,18 @@ describe.skipIf(!hasMongodb())('the activity of MongoDB', () => {
     expect((await expectSlowdown(watched, latencySince, 'standby')).standbyIds).toHaveLength(1)
   })
 
-  test.runIf(ALL_VARIANTS)(
-    'an empty queue beside a health check is no fault, unlike a client that writes to the secondary',
-    async () => {
-      const set = await ReplicaSet.start(LAYOUT)
-      const [primary = '', secondary = ''] = set.names
-      const [watched, fromMs] = [await watch(set.target()), Date.now()]
-      const [worker, stray] = await Promise.all([
-        set.connect(primary, APPLICATION),
-        set.connect(secondary, APPLICATION),
-      ])
-      keepWriting(() => worker.command({ findAndModify: 'jobs', query: { a: 1 }, update: { a: 2 } }, 'shop'), 500)
-      keepWriting(() => set.ask(primary, { atlasVersion: 1 }, 'admin', null), 1_000)
-      const report = await watched.untilActivity('half a minute', fromMs, ({ observedMs }) => observedMs >= 30_000)
-      expect(report.lacks).toEqual(['inprog'])
-      expect(await watched.firedSince(fromMs)).toEqual([])
+  test('an empty queue beside a health check is no fault, unlike a client that writes to the secondary', async () => {
+    const set = await ReplicaSet.start(LAYOUT)
+    const [primary = '', secondary = ''] = set.names
+    const [watched, fromMs] = [await watch(set.target()), Date.now()]
+    const [worker, stray] = await Promise.all([set.connect(primary, APPLICATION), set.connect(secondary, APPLICATION)])
+    keepWriting(() => worker.command({ findAndModify: 'jobs', query: { a: 1 }, update: { a: 2 } }, 'shop'), 500)
+    keepWriting(() => set.ask(primary, { atlasVersion: 1 }, 'admin', null), 1_000)
+    const report = await watched.untilActivity('half a minute', fromMs, ({ observedMs }) => observedMs >= 30_000)
+    expect(report.lacks).toEqual(['inprog'])
+    expect(await watched.firedSince(fromMs)).toEqual([])
 
-      keepWriting(() => stray.command({ insert: 'orders', documents: [{}] }, 'shop'), 200)
-      await watched.untilFiring('client-writes-failing')
-    },
-  )
+    keepWriting(() => stray.command({ insert: 'orders', documents: [{}] }, 'shop'), 200)
+    await watched.untilFiring('client-writes-failing')
+  })
 })
