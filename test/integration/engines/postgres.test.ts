@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { isUnknown, positionLabel, type Measured, type Position } from '#core/observation'
 import { formatInEnglish } from '#console/engines/messages'
 import { value } from '../support/console'
@@ -16,6 +16,14 @@ describe.skipIf(!installed('postgresql', program('postgres')))('PostgreSQL', () 
     cluster = await PostgresCluster.start()
   })
   afterAll(() => cluster.close())
+
+  test('a server that compiles cheap queries compiles none of a poll', async () => {
+    const eager = await PostgresCluster.start({ standbys: 0 })
+    onTestFinished(() => eager.close())
+    await eager.set('p1', { jit_above_cost: '20', jit_dump_bitcode: 'on' })
+    await (await watch(eager.target())).untilWell()
+    expect(await eager.sql('p1', `select count(*) from pg_ls_dir('.') file where file like '%.bc'`)).toBe('0')
+  })
 
   test('a standby hangs, the primary dies, and the promoted standby no longer waits for anybody', async () => {
     const watched = await watch(cluster.target('p3'))

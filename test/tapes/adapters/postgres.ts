@@ -25,6 +25,8 @@ const OPTIONAL_TEXTS = OPTIONAL_PARTS.map((part) => ({ within: `,\n${PARTS[part]
 
 /** Today's wording of a statement, and the one under which tapes have it. */
 const REWORDINGS: readonly (readonly [string, string])[] = [
+  ['set local jit = off; ', ''],
+  ['statement_timeout = 3000;\n', 'statement_timeout = 3000; set local jit = off;\n'],
   [SHARED_SESSIONS, ''],
   // The replies have the same form. Those of older tapes have the whole values, which the driver redacts all the same.
   ...['reset_val', RUNNING_VALUE].map((value) => [settingWithheld(value), value] as const),

@@ -23,7 +23,7 @@ const RENEW_AFTER_MS = 30_000
  * Runs a read-only query and validates its JSON result. Settings are transaction-local, because a pooler reassigns the
  * server connection afterwards.
  */
-export async function queryJson<Schema extends v.GenericSchema>(
+async function queryAnyVersion<Schema extends v.GenericSchema>(
   client: PgConnection,
   text: string,
   schema: Schema,
@@ -33,6 +33,10 @@ export async function queryJson<Schema extends v.GenericSchema>(
   const [[json]] = parseWithSchema(v.tuple([v.tuple([v.string()])]), await client.query(`${settings}; ${text}`))
   return parseWithSchema(schema, parseBoundedJson(json))
 }
+
+/** Compiling a query can take seconds, in which the member would seem to hang. */
+export const queryJson: typeof queryAnyVersion = (client, text, schema, timeoutMs) =>
+  queryAnyVersion(client, `set local jit = off; ${text}`, schema, timeoutMs)
 
 /** Returns a cache that reuses its value until it is `ttlMs` old. */
 export function cachedFor<Value>(ttlMs: number): (load: () => Promise<Value>) => Promise<Value> {
@@ -82,7 +86,7 @@ export interface Login {
 async function logIn(transport: MemberConnection): Promise<Login> {
   const client = await openPgConnection(transport)
   try {
-    const { version, versionNumber, isMonitor, isAurora, pid } = await queryJson(
+    const { version, versionNumber, isMonitor, isAurora, pid } = await queryAnyVersion(
       client,
       SERVER_INFO_QUERY,
       serverInfoSchema,

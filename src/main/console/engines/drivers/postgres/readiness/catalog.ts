@@ -16,7 +16,7 @@ const CHECKSUMMED_MAX = 500_000
 const USER_OBJECT = 'oid >= 16384'
 
 const bounded = (query: string): string =>
-  `set local lock_timeout = 200; set local statement_timeout = 3000; set local jit = off;
+  `set local lock_timeout = 200; set local statement_timeout = 3000;
   select to_json(t)::text from (${query}) t`
 const objects = (query: string): string =>
   `array(select json_build_array(name, case when cardinality(attributes) > ${ATTRIBUTES_MAX}
