@@ -19,13 +19,16 @@ import { Session } from './session'
 /** Stands for the session's own process. Any other ID in its place shows a pooler. */
 const OWN_PID = 0
 const PREPARED = '(prepared) '
+const LOCKS_START = 'select to_json(answer)::text from (with locks as materialized'
 /** Older tapes lack these parts of the status, so they do not count towards the identity of a request. */
 const OPTIONAL_PARTS: readonly StatusPart[] = ['pg_stat_get_activity', 'pg_stat_replication_slots']
 const OPTIONAL_TEXTS = OPTIONAL_PARTS.map((part) => ({ within: `,\n${PARTS[part]}`, alone: partQuery(part) }))
 
 /** Today's wording of a statement, and the one under which tapes have it. */
 const REWORDINGS: readonly (readonly [string, string])[] = [
+  // Only the queries of locks and of the catalog were recorded with this setting.
   ['set local jit = off; ', ''],
+  [LOCKS_START, `set local jit = off; ${LOCKS_START}`],
   ['statement_timeout = 3000;\n', 'statement_timeout = 3000; set local jit = off;\n'],
   [SHARED_SESSIONS, ''],
   // The replies have the same form. Those of older tapes have the whole values, which the driver redacts all the same.

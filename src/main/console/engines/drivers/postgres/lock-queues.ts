@@ -12,7 +12,7 @@ const QUEUES_MAX = 32
  * table lock of INSERT, UPDATE, DELETE or SELECT FOR UPDATE. `waitstart` exists since version 14. A prepared
  * transaction has no process, and blocks as 0. pg_blocking_pids() knows nothing of the process that replays.
  */
-export const LOCKS_QUERY = `set local jit = off; ${json(`with locks as materialized (select * from pg_locks where not granted or pid is null),
+export const LOCKS_QUERY = json(`with locks as materialized (select * from pg_locks where not granted or pid is null),
   requests as (select locktype, database, relation, transactionid::text as xid, array_agg(pid order by since) as pids,
       count(*) filter (where writes) as writers, coalesce(min(started), min(since)) as since, bool_or(started is not null) as timed,
       bool_or(backend_type = 'startup') as replays
@@ -32,7 +32,7 @@ export const LOCKS_QUERY = `set local jit = off; ${json(`with locks as materiali
         and (held.transactionid::text = xid or (held.database, held.relation) = (queues.database, queues.relation))) as prepared
     from queues`)} as queues,
     ${rowsAsJson(`select pid, coalesce(nullif(application_name, ''), nullif(backend_type, 'client backend')) as application, usename as user, state,
-      ${ms('xact_start')} as "sinceMs" from pg_stat_activity where pid in (select unnest(blockers) from queues) order by xact_start`)} as holders`)}`
+      ${ms('xact_start')} as "sinceMs" from pg_stat_activity where pid in (select unnest(blockers) from queues) order by xact_start`)} as holders`)
 
 const holder = v.object({
   pid: number,

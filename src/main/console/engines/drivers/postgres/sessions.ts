@@ -24,7 +24,7 @@ const all = (select: string): string => `(select json_agg(each) from (${select} 
 
 /** A queue is all who request one lock in one mode. `waitstart` exists since version 14. */
 const sessionsQuery = (pid: number | null, statement: string): string =>
-  `set local jit = off; ${json(`with locks as materialized (select *, row(locktype, database, relation, page, tuple, virtualxid, transactionid, classid, objid, objsubid)::text as tag
+  json(`with locks as materialized (select *, row(locktype, database, relation, page, tuple, virtualxid, transactionid, classid, objid, objsubid)::text as tag
       from pg_locks where ${pid === null} and exists (select from pg_stat_activity where wait_event_type = 'Lock')),
     waiters as (select *, (to_jsonb(locks) ->> 'waitstart')::timestamptz as since from locks where not granted),
     queues as materialized (select *, pg_blocking_pids(pids[1]) as blockers from (
@@ -44,7 +44,7 @@ const sessionsQuery = (pid: number | null, statement: string): string =>
       from queues left join pg_database on pg_database.oid = queues.database`)} as queues,
     ${all(`select tag, mode, pid, virtualtransaction as owner from locks where granted and tag in (select tag from queues)`)} as held,
     ${all(`select transaction::text as xid, xacts.owner as user, xacts.database, ${ageMs('prepared')} as "ageMs", virtualtransaction as owner
-      from pg_prepared_xacts xacts left join locks on transactionid = transaction and pid is null`)} as prepared`)}`
+      from pg_prepared_xacts xacts left join locks on transactionid = transaction and pid is null`)} as prepared`)
 
 const word = v.nullable(v.string())
 const figure = v.nullable(number)
