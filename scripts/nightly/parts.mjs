@@ -111,8 +111,12 @@ export const PARTS = {
   rejoin: byFile('rejoin', {
     about: 'A failover that loses writes, then one plan, with `sudo -n`; cancelled and failing copies',
     before: ensureRepairTools,
+    bedsMax: { postgres: '2' },
   }),
-  changes: byFile('changes', { about: 'Settings, and new and retired replicas, on separate hosts under a writer' }),
+  changes: byFile('changes', {
+    about: 'Settings, and new and retired replicas, on separate hosts under a writer',
+    bedsMax: { 'remove-others': '2', 'set-mysql': '2' },
+  }),
   nemesis: byFile('nemesis', {
     about: 'Rounds of [the nemesis](nemesis.md), with every seed that has failed',
     env: { TEST_CONCURRENCY: '4', NEMESIS_INSTALLATION: 'plain' },

@@ -48,6 +48,9 @@ describe.runIf(canRun(postgres))('set on PostgreSQL', () => {
     await db.query('n3', 'select pg_reload_conf()')
     expect.soft(await obstacles(site, 'random_page_cost=2', 'shared_buffers=16MB')).toMatch(/max_files_per_process/)
 
+    await db.query('n1', 'grant alter system on parameter log_timezone to quorate_operator')
+    for (const name of ['n2', 'n3'])
+      await db.until(name, `select has_parameter_privilege('quorate_operator', 'log_timezone', 'alter system')`, /t/)
     const prefix = `%m [%p] a=b, 'c' \\ `
     const run = await change(
       site,

@@ -26,10 +26,10 @@ export async function expectListed(site: Site, state: WritesOnHost['state'], los
   const all = await site.quorate.call('incidents.list', { clusterId: null, fromMs: 0, toMs: null, limit: 20 })
   const incidentId = all.find(({ lostWrites }) => lostWrites)?.id ?? ''
   const { commits } = await site.quorate.call('incidents.lostCommits', { incidentId })
-  expect.soft(commits.length).toBe(count)
-  expect
-    .soft([...new Set(commits.map(({ tables }) => tables.join()))])
-    .toEqual([expect.stringMatching(/^[a-z_]+\.[a-z_.]+$/)])
-  expect.soft(commits.filter(({ atMs }) => Math.abs(Date.now() - Number(atMs)) > 600_000)).toEqual([])
-  expect.soft(lost.filter((key) => JSON.stringify(commits).includes(key))).toEqual([])
+  expect(commits.length).toBe(count)
+  expect([...new Set(commits.map(({ tables }) => tables.join()))]).toEqual([
+    expect.stringMatching(/^[a-z_]+\.[a-z_.]+$/),
+  ])
+  expect(commits.filter(({ atMs }) => Math.abs(Date.now() - Number(atMs)) > 600_000)).toEqual([])
+  expect(lost.filter((key) => JSON.stringify(commits).includes(key))).toEqual([])
 }
