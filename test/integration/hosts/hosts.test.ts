@@ -136,7 +136,7 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
   })
 
   it.runIf(ALL_VARIANTS)(
-    'a host that is started anew comes back with its member; a console knows why it was away, also one that comes later',
+    'a host that is restarted comes back with its member; a console knows why it was away, also one that comes later',
     async () => {
       const hosts = startHosts(3, 1)
       const data = temporaryFolder()

@@ -28,7 +28,7 @@ export interface Context<Control> {
   /** What is left of the write pause's budget; all of it before the pause. */
   pauseLeftMs(): number
   /**
-   * Starts the timeout of the step or its undo anew, because its work is seen to go on. The budget of a write pause
+   * Restarts the timeout of the step or its undo, because its work is seen to go on. The budget of a write pause
    * still holds. Throws if the run is cancelled.
    */
   keepWaiting(): void

@@ -111,7 +111,7 @@ async function whyOutOfReach(
   }
 }
 
-/** A pod, or a container that has a role in its definition, writes the sentinel's file anew at every start. */
+/** A pod, or a container that has a role in its definition, rewrites the sentinel's file at every start. */
 function whyNotKept(cluster: ClusterSnapshot, id: string, { name, wanted }: SettingState): Objection | null {
   const isInPod = observationOf(cluster.moment, id)?.source.path === 'port-forward'
   if (!isInPod && cluster.services[id]?.deployment?.launch.role === undefined) return null
