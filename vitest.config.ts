@@ -81,7 +81,7 @@ const SHARING = {
   setupFiles: ['./test/phases.ts', './test/integration/support/clean-up.ts'],
 }
 /** Projects with these share their workers. With more, engines miss their own deadlines on two cores. */
-const SIDE_BY_SIDE = { ...SHARING, maxWorkers: 3, sequence: { groupOrder: 1 } }
+const SIDE_BY_SIDE = { ...SHARING, maxWorkers: 2, sequence: { groupOrder: 1 } }
 
 /** Short files that take long. Vitest starts the largest files first, so these would run last, with idle workers. */
 const SLOW = /\/test\/integration\/(guide|steps|engines\/nemesis)\.test\.ts$/
