@@ -15,7 +15,11 @@ const PATIENT = { timeout: 10_000 }
 const engineRules = Object.fromEntries(POSTGRES.rules.map((rule) => [rule.code, rule]))
 
 /** Returns a function that polls `db/pg`, and derives its state. */
-function observe(api: MockApiServer, membership = newMembership(['pg-rw:5432']), timeoutMs = PATIENT.timeout) {
+function observe(
+  api: MockApiServer,
+  membership = newMembership(['pg-rw:5432']),
+  { timeoutMs = PATIENT.timeout, nowMs = Date.now } = {},
+) {
   const [kubernetes, via] = [new Kubernetes({ mayRun: () => Promise.resolve(false) }), 'k8s://test/db']
   const cluster = new ObservedCluster({
     clusterId: 'c',
@@ -25,7 +29,7 @@ function observe(api: MockApiServer, membership = newMembership(['pg-rw:5432']),
     tls: null,
     tunnels: kubernetes.tunnels(via, api.kubeconfig()),
     withheld: null,
-    nowMs: Date.now,
+    nowMs,
     timeoutMs,
   })
   onTestFinished(() => [cluster, kubernetes, api].forEach((each) => each.close()))
@@ -74,7 +78,9 @@ test.each([
 ])('recorded: %s', async (name, writes, codes, text) => {
   const api = await MockApiServer.start()
   serveRecording(api, name)
-  const seen = await observe(api)()
+  // A recording is one moment. If time passed, its standbys would seem to have stalled.
+  const recordedAtMs = Date.now()
+  const seen = await observe(api, undefined, { nowMs: () => recordedAtMs })()
   expect(seen).toMatchObject({ writes, codes, ids: NAMES })
   expect(seen.text).toContain(text)
 })
@@ -208,7 +214,7 @@ test.each(['drop', 'reject'] as const)('a firewall that %ss packets to ready pod
   const operator = await MockOperator.start()
   for (const name of NAMES) operator.closedPaths.set(name, action)
   await expect
-    .poll(observe(operator.api, undefined, 500), PATIENT)
+    .poll(observe(operator.api, undefined, { timeoutMs: 500 }), PATIENT)
     .toMatchObject({
       writes: 'unknown',
       causes: ['cause.closed-path'],
