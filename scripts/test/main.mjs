@@ -136,11 +136,10 @@ const FULL = {
       {
         'The installed package': () => (canTestPackage() ? vitest('package', ['package']) : SKIPPED),
         'Real processes and engines': () => vitest('together', ['together', 'engines']),
-      },
-      {
+        // Some have real timers, and would starve beside the engines.
         'Slow unit tests': () => unitTests('slow-unit', SLOW_TESTS),
-        'Types and lint of the window': () => script('components'),
       },
+      { 'Types and lint of the window': () => script('components') },
       {
         Tapes: async () => [
           await replay('tapes of common faults', '--common'),
