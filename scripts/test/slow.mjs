@@ -14,6 +14,7 @@ export const SLOW_TESTS = [
   'src/main/cli/program.test.ts',
   'src/main/cli/watch.test.ts',
   'src/main/console/alerting/incidents/downtime.test.ts',
+  'src/main/console/alerting/logged/process-model.test.ts',
   'src/main/console/clusters/history/damage.test.ts',
   'src/main/console/clusters/history/history.test.ts',
   'src/main/console/clusters/history/upkeep.test.ts',

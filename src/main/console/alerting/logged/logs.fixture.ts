@@ -6,8 +6,8 @@ import { diagnoseLogFiles } from '../log-files'
 export type Log = readonly (readonly [second: number, text: string])[]
 
 export const at = (second: number): number => Date.UTC(2026, 4, 2, 8) + second * 1_000
-const isoAt = (second: number): string => new Date(at(second)).toISOString()
-const wallAt = (second: number): string => isoAt(second).slice(0, 23).replace('T', ' ')
+export const isoAt = (second: number): string => new Date(at(second)).toISOString()
+export const wallAt = (second: number): string => isoAt(second).slice(0, 23).replace('T', ' ')
 const written = (format: (second: number, text: string) => string) => (log: Log) =>
   log.map(([second, text]) => format(second, text))
 export const postgres = written(
