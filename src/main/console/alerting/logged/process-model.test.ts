@@ -4,20 +4,6 @@ import { causeByKind } from '#core/observe/causes'
 import { reportOf } from './logs.fixture'
 import { DIALECTS, LIVES, logOf } from './process-model.fixture'
 
-/** These may only shrink. */
-const DISAGREEMENTS = {
-  postgres: 43,
-  patroni: 42,
-  redis: 89,
-  etcd: 46,
-  mysql: 60,
-  mongodb: 46,
-  kafka: 58,
-  nats: 8,
-  opensearch: 72,
-  zookeeper: 13,
-}
-
 const ENDS = { 'stop-requested': 'stop', stopped: 'stop', crashed: 'crash' }
 
 /** `start` is the cause of the failed starts: null if there are none. */
@@ -62,5 +48,5 @@ test.each(Object.entries(DIALECTS))('%s', { timeout: 120_000 }, async (engine, d
     if (JSON.stringify(told) !== JSON.stringify({ timeline: expected, incident: expected }))
       disagreements.push(JSON.stringify({ ...life, ...told }))
   }
-  expect(disagreements).toHaveLength(DISAGREEMENTS[engine] ?? 0)
+  expect(disagreements).toEqual([])
 })

@@ -173,6 +173,8 @@ export const TIMING = {
   baselineMs: 7 * 86_400_000,
   /** A process logs for this long before its `starting` line. */
   preambleMs: 5_000,
+  /** After a longer pause, the same event is a new one. */
+  pauseMs: 900_000,
   /** The start of a restart follows its shutdown within this time. */
   restartMs: 4_000,
 } as const

@@ -1,5 +1,6 @@
 /** Explains what has happened to the members of one cluster. Pure. */
 import { OUTCOMES } from '#core/observe/causes'
+import { startsOf } from '../runs'
 import { TIMING } from './capture'
 import { withContainerFate } from './container'
 import { explainFailure } from './failure'
@@ -16,6 +17,7 @@ import {
   type Finding,
   type Member,
 } from './finding'
+import type { Line } from './lines'
 import { findPartition } from './partition'
 
 const { slackMs, togetherMs, shutdownMs } = TIMING
@@ -79,11 +81,9 @@ function silentHost(member: Member): Finding[] {
 
 /** A replica keeps failing to connect, although every member has run throughout. */
 function unreachableSource(member: Member, members: readonly Member[], incident: Case): Finding[] {
-  const since = ({ lines }: Member) => between(lines, incident.sinceMs - togetherMs, Infinity)
-  const haveRun = members.every(
-    (each) => each.downtime === null && since(each).every(({ kind }) => kind !== 'starting'),
-  )
-  const [first, ...later] = since(member).filter(({ isOfSource }) => isOfSource)
+  const recent = (lines: readonly Line[]): Line[] => between(lines, incident.sinceMs - togetherMs, Infinity)
+  const haveRun = members.every((each) => each.downtime === null && recent(startsOf(each)).length === 0)
+  const [first, ...later] = recent(member.lines).filter(({ isOfSource }) => isOfSource)
   return first && later.length > 0 && haveRun && shows(incident, 'replication') && !shows(incident, 'leadership')
     ? [cause('source-unreachable', member, first.atMs, first)]
     : []

@@ -3,8 +3,7 @@ import { entryText, type LogEntry } from '#contract/logs'
 import type { CauseTable } from '../../engines/cause-table'
 import { TIMING, type CapturedMember } from './capture'
 import { between, byTime } from './finding'
-import { recognise, type Line } from './lines'
-import { isServers, statedTimeOf } from './silence'
+import { isServers, recognise, statedTimeOf, type Line } from './lines'
 
 const { slackMs, togetherMs, faultMs } = TIMING
 /** The last lines before each of the last starts are compared. */

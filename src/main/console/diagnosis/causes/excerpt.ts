@@ -1,12 +1,12 @@
 /** Adds log entries to what is saved about a member: its lines, its baseline, and the counts of its messages. */
-import { hash } from 'node:crypto'
 import type { LogEntry } from '#contract/logs'
-import { carriesError, isCandidate, templateOf, type Baseline } from '#core/evidence'
+import { carriesError, isCandidate, type Baseline } from '#core/evidence'
 import type { CauseTable } from '../../engines/cause-table'
+import { readyLinesOf } from '../runs'
+import { healthyLinesOf, phasedLinesOf, type PhasedLine } from '../runs/phases'
 import { TIMING, type CapturedMember, type MessageCount, type Messages, type Period } from './capture'
-import { byTime } from './finding'
-import { excerptOf, isOwn, recognise } from './lines'
-import { healthyLines, withPhases, type PhasedLine } from './phases'
+import { byTime, type Member } from './finding'
+import { excerptOf, isOwn, keyOf, recognise } from './lines'
 
 export interface Onset {
   readonly table: CauseTable | undefined
@@ -20,13 +20,6 @@ export interface Onset {
 
 const LIMITS = { baselineMax: 500, earlyCountsMax: 20, countsMax: 80, recurrencesMin: 3, spanMs: 86_400_000 } as const
 
-/** A template masks the user, so the lines about Quorate's own sessions are counted apart. */
-export const keyOf = (line: LogEntry): string =>
-  hash('sha1', templateOf(line) + (line.isOfQuorate ? '|own' : '')).slice(0, 12)
-
-export const isUsual = (line: LogEntry, { messages }: CapturedMember): boolean =>
-  messages?.baseline.counts[keyOf(line)] !== undefined
-
 const candidatesOf = <Entry extends LogEntry>(lines: readonly Entry[]): Map<string, Entry[]> =>
   Map.groupBy(
     lines.filter((line) => isCandidate(line) || carriesError(line)),
@@ -38,9 +31,10 @@ const lastSeries = (lines: readonly LogEntry[]): LogEntry[] =>
   lines.slice(lines.findLastIndex(({ atMs }, at) => atMs - (lines[at - 1]?.atMs ?? -Infinity) > TIMING.faultMs))
 
 /** Dates a fault from the end of the last run, the newest message that keeps recurring, or else the last complaint. */
-function loggedOnsetMs(lines: readonly PhasedLine[]): number | undefined {
+function loggedOnsetMs(member: Member): number | undefined {
+  const lines = phasedLinesOf(member).filter(isOwn)
   if (lines.at(-1)?.phase === 'down') return (lines.findLast(({ phase }) => phase !== 'down') ?? lines[0])?.atMs
-  const run = lines.slice(lines.findLastIndex(({ kind }) => kind === 'ready') + 1)
+  const run = lines.slice(lines.findLastIndex(({ id }) => id === readyLinesOf(member).at(-1)?.id) + 1)
   const lastMs = run.findLast(isCandidate)?.atMs
   if (lastMs === undefined) return undefined
   const beginnings = [...candidatesOf(run.filter(isCandidate)).values()]
@@ -50,10 +44,10 @@ function loggedOnsetMs(lines: readonly PhasedLine[]): number | undefined {
   return beginnings.length > 0 ? Math.max(...beginnings) : lastMs
 }
 
-function baselineBefore(untilMs: number, lines: readonly PhasedLine[], incidents: readonly Period[]): Baseline {
+function baselineBefore(untilMs: number, member: Member, incidents: readonly Period[]): Baseline {
   const isInIncident = ({ atMs, phase }: PhasedLine): boolean =>
     phase === 'running' && incidents.some((each) => atMs >= each.sinceMs - TIMING.shutdownMs && atMs <= each.untilMs)
-  const healthy = healthyLines(lines).filter((line) => line.atMs < untilMs && !isInIncident(line))
+  const healthy = healthyLinesOf(member).filter((line) => line.atMs < untilMs && !isInIncident(line))
   const counts = [...candidatesOf(healthy)].slice(-LIMITS.baselineMax).map(([key, all]) => [key, all.length] as const)
   return {
     counts: Object.fromEntries(counts),
@@ -62,18 +56,19 @@ function baselineBefore(untilMs: number, lines: readonly PhasedLine[], incidents
 }
 
 /** The baseline is fixed at the first reading, so that a crash loop never becomes normal. */
-function firstReading({ downtime }: CapturedMember, entries: readonly LogEntry[], onset: Onset): Messages {
+function firstReading(captured: CapturedMember, entries: readonly LogEntry[], onset: Onset): Messages {
   const { table, sinceMs, incidents = [] } = onset
-  const lines = withPhases(entries.map((entry) => recognise(entry, table)))
+  const member = { ...captured, table, lines: entries.map((entry) => recognise(entry, table)) }
+  const { downtime } = member
   const isUnseen = downtime ? downtime.downAtMs - (downtime.upAtMs ?? 0) > TIMING.faultMs : onset.isOnsetUnseen
-  const datedMs = isUnseen ? loggedOnsetMs(lines.filter(isOwn)) : downtime?.upAtMs
+  const datedMs = isUnseen ? loggedOnsetMs(member) : downtime?.upAtMs
   const onsetMs = Math.min(sinceMs, datedMs ?? sinceMs)
   const recoveries = [
     ...incidents.map(({ untilMs }) => untilMs).filter((atMs) => atMs < onsetMs),
-    ...lines.filter(({ kind, atMs }) => kind === 'ready' && atMs < onsetMs - TIMING.slackMs).map(({ atMs }) => atMs),
+    ...readyLinesOf(member).flatMap(({ atMs }) => (atMs < onsetMs - TIMING.slackMs ? atMs : [])),
   ]
   const fromMs = Math.max(onsetMs - TIMING.faultMs, ...recoveries)
-  return { onsetMs, fromMs, baseline: baselineBefore(fromMs, lines, incidents), counts: [] }
+  return { onsetMs, fromMs, baseline: baselineBefore(fromMs, member, incidents), counts: [] }
 }
 
 /** Reads overlap, and a line's corrected time may differ between them. */

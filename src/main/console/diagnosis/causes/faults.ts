@@ -1,6 +1,7 @@
 /** Finds what ails a member that runs. A fault counts only if it can lead to one of the incident's alerts. Pure. */
 import type { BlockingRow, MemberSessions } from '#contract/sessions'
 import { causeByKind, FAULTS, type Fault, type SymptomClass } from '#core/observe/causes'
+import { endsFault } from '../runs'
 import { TIMING } from './capture'
 import { between, cause, firstOf, fullVolume, observed, type Case, type Finding, type Member } from './finding'
 
@@ -34,9 +35,7 @@ function evidenceFor(kind: Fault, member: Member, incident: Case, untilMs: numbe
   const isLoggedOnce = causeByKind(kind)?.evidence === 'logged-once'
   // However old its line is, such a fault holds until a start or a later line ends it.
   const lines = between(member.lines, isOnsetUnseen && isLoggedOnce ? 0 : earliestMs, untilMs)
-  const overAt = lines.findLastIndex(
-    (line) => line.atMs < sinceMs - TIMING.slackMs && (line.kind === 'ready' || line.clears === kind),
-  )
+  const overAt = lines.findLastIndex((line) => line.atMs < sinceMs - TIMING.slackMs && endsFault(line, kind))
   const logged = firstOf([kind], member, lines.slice(overAt + 1))
   const full = kind === 'disk-full' ? fullVolume(member, 'data', untilMs) : undefined
   if (full && logged) return { ...full, atMs: logged.atMs, lines: logged.lines }

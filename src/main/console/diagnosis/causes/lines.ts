@@ -1,8 +1,11 @@
 /** Recognises log lines by the tables, and chooses those that are saved. Pure. */
+import { hash } from 'node:crypto'
 import type { LogEntry } from '#contract/logs'
 import { errorFieldsOf, isCandidate, templateOf } from '#core/evidence'
-import { OUTCOMES, START_FAILURES } from '#core/observe/causes'
+import { stampOf } from '#core/log-files'
+import { causeByKind, CONSEQUENCES, OUTCOMES, START_FAILURES } from '#core/observe/causes'
 import type { CauseTable, LineKind, LineOptions, LineRule } from '../../engines/cause-table'
+import type { CapturedMember } from './capture'
 import { COMMON_ERRORS, systemErrorOf } from './system-errors'
 
 export interface Line extends LogEntry, LineOptions {
@@ -56,6 +59,33 @@ export const isError = ({ severity }: LogEntry): boolean => severity === 'error'
 /** The line is about a client's statement, or a client may have written it. */
 export const isOfClient = ({ isClientText, detail }: LogEntry): boolean =>
   isClientText || /^STATEMENT: +(?! |START_REPLICATION)/m.test(detail)
+
+/** False for the lines of the system, and for those of the server's manager. */
+export const isServers = (entry: LogEntry, table: CauseTable | undefined): boolean =>
+  isOwn(entry) && entry.program === (table?.translated ?? entry.program)
+
+/** Returns the time with which a message ends, if its zone is known. */
+export function statedTimeOf({ message }: Line): number | undefined {
+  const stamp = stampOf(message.slice(message.lastIndexOf(' at ') + ' at '.length))
+  return stamp?.clock === 'zoned' ? stamp.atMs : undefined
+}
+
+/** A template masks the user, so the lines about Quorate's own sessions are counted apart. */
+export const keyOf = (line: LogEntry): string =>
+  hash('sha1', templateOf(line) + (line.isOfQuorate ? '|own' : '')).slice(0, 12)
+
+export const isUsual = (line: LogEntry, { messages }: CapturedMember): boolean =>
+  messages?.baseline.counts[keyOf(line)] !== undefined
+
+/** The line says what is wrong, rather than what happened. */
+export const namesFault = ({ kind, isDetail }: Line): boolean =>
+  causeByKind(kind ?? '') !== undefined &&
+  !isDetail &&
+  ![...CONSEQUENCES, 'stopped', 'exited', 'switchover'].includes(kind ?? '')
+
+/** A start that warns about its host, or about what may fail later, has not failed for that reason. */
+export const isAdvice = ({ message }: LogEntry): boolean =>
+  /^WARNING\b|\b(?:may|might) (?:fail|cause|lead to|result in)\b/.test(message)
 
 const anchored = new WeakMap<RegExp, RegExp>()
 

@@ -3,12 +3,13 @@ import type { QuotationLink } from '#contract/diagnosis'
 import { carriesError, errorFieldsOf, speaksOfFailure } from '#core/evidence'
 import { causeByKind, CONSEQUENCES } from '#core/observe/causes'
 import { clientErrorOf } from '../client-errors/log-reading'
+import { readyLinesOf, runsOf, startsOf } from '../runs'
+import { isStartupAdvice, type PhasedLine } from '../runs/phases'
 import { TIMING } from './capture'
 import { failedStartOf } from './failure'
 import { shows } from './faults'
 import { between, type Case, type Member } from './finding'
 import { isError, isOfClient, isOwn, type Line } from './lines'
-import type { PhasedLine } from './phases'
 import { isAboutConsumer } from './symptoms'
 import { NETWORK_KINDS, systemErrorOf } from './system-errors'
 
@@ -30,10 +31,6 @@ const REPLICATION =
   /\b(?:replica\w*|primary|master|slave|standby|leader|follower|upstream|sync source|wal|oplog|(?:bin|relay )log|raft)\b/i
 const HANG_UP = /reset by peer|broken pipe|unexpected EOF|connection to client lost/i
 
-/** A start that warns about its host, or about what may fail later, has not failed for that reason. */
-export const isStartupAdvice = ({ phase, message }: PhasedLine): boolean =>
-  phase === 'down' && /^WARNING\b|\b(?:may|might) (?:fail|cause|lead to|result in)\b/.test(message)
-
 const complains = (line: PhasedLine): boolean =>
   isError(line) || ((speaksOfFailure(line) || carriesError(line) || !!line.isSystemError) && !isStartupAdvice(line))
 
@@ -48,17 +45,17 @@ const isOfServer = (line: Line): boolean =>
 
 const endsRun = ({ kind, isLast }: Line): boolean => isLast === true || kind === 'crashed' || kind === 'exited'
 
-/** Returns the member's lines from this one until its next start, or null if the process went on to serve. */
-function restOfRun({ member, line }: Novel): Line[] | null {
-  const later = member.lines.slice(member.lines.findIndex(({ id }) => id === line.id))
-  const turn = later.findIndex(({ kind }) => kind === 'starting' || kind === 'ready')
-  return later[turn]?.kind === 'ready' ? null : later.slice(0, turn < 0 ? undefined : turn)
+/** Returns the lines of its run from this one on, or null if the process went on to serve. */
+function restOfRun({ member, line: { id } }: Novel): Line[] | null {
+  const { lines = [], readyLines = [] } = runsOf(member).find((run) => run.lines.some((each) => each.id === id)) ?? {}
+  const rest = lines.slice(lines.findIndex((each) => each.id === id))
+  return rest.some((each) => readyLines.includes(each)) ? null : rest
 }
 
 /** Where each session has a process, a fatal error mostly ends that session alone. */
-function isOfMainProcess({ pid }: Line, { lines, hostStates }: Member): boolean {
-  const logged = lines.flatMap((each) => (each.kind === 'starting' || each.kind === 'ready' ? (each.pid ?? []) : []))
-  const known = logged.length > 0 ? logged : hostStates.flatMap(({ pids }) => pids)
+function isOfMainProcess({ pid }: Line, member: Member): boolean {
+  const logged = [...startsOf(member), ...readyLinesOf(member)].flatMap((each) => each.pid ?? [])
+  const known = logged.length > 0 ? logged : member.hostStates.flatMap(({ pids }) => pids)
   return pid === null || known.length === 0 || known.includes(pid)
 }
 

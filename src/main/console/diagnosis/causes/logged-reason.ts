@@ -2,6 +2,7 @@
 import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
 import { errorFieldsOf } from '#core/evidence'
 import { causeByKind, FAULTS, OUTCOMES, START_FAILURES, type LoggedKind } from '#core/observe/causes'
+import { endsFault } from '../runs'
 import { TIMING } from './capture'
 import { between, cause, kindOf, noCause, type Case, type Finding, type Member } from './finding'
 import { isError, isOfClient, isOwn, type Line } from './lines'
@@ -44,7 +45,7 @@ function kindOfReason(line: Line, member: Member): LoggedKind | undefined {
 
 /** A later line of the member shows that the fault has passed. */
 const isOver = ({ kind, line, member: { lines } }: Reason): boolean =>
-  lines.slice(lines.indexOf(line)).some((each) => each.kind === 'ready' || each.clears === kind)
+  lines.slice(lines.indexOf(line)).some((each) => endsFault(each, kind))
 
 /** What a member merely warns of does not end its process. */
 const mayBeFatal = ({ kind, line, member }: Reason): boolean =>

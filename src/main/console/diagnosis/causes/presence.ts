@@ -1,5 +1,6 @@
 /** Decides whether a cause still held at the last reading. Undefined: it is an event, or nothing tells. Pure. */
 import { START_FAILURES } from '#core/observe/causes'
+import { endsFault } from '../runs'
 import { TIMING } from './capture'
 import { isLastingFault } from './faults'
 import { hasManager, isTight, kindOf, type Finding, type Member } from './finding'
@@ -7,9 +8,7 @@ import type { Line } from './lines'
 
 function inLog(kind: string, member: Member): boolean | undefined {
   const { lines, readAtMs, downtime } = member
-  const last = lines.findLast(
-    (line) => (line.kind === kind && !line.isDetail) || line.clears === kind || line.kind === 'ready',
-  )
+  const last = lines.findLast((line) => (line.kind === kind && !line.isDetail) || endsFault(line, kind))
   if (last === undefined) return undefined
   const hasOutlasted = (line: Line): boolean =>
     line.kind === kind && !!line.outlastsStart && line.atMs >= last.atMs - TIMING.slackMs

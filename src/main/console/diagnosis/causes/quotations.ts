@@ -3,14 +3,14 @@ import type { Quotation } from '#contract/diagnosis'
 import { withoutNumbers } from '#contract/logs'
 import { carriesError, isCandidate, noveltyOf, speaksOfFailure } from '#core/evidence'
 import { CONSEQUENCES, OUTCOMES } from '#core/observe/causes'
+import { isOrderly, isStartupAdvice, phasedLinesOf, restartsOf, type PhasedLine } from '../runs/phases'
 import { TIMING, type MessageCount, type Messages, type Period } from './capture'
-import { countMessages, keyOf } from './excerpt'
+import { countMessages } from './excerpt'
 import { failedStartOf } from './failure'
 import { isLastingFault } from './faults'
 import { byTime, type Case, type Member } from './finding'
-import { isError, isOfClient, isOwn } from './lines'
-import { GIVE_UP_MS, isStartupAdvice, linkedAmong, namesMember } from './links'
-import { isOrderly, restartsOf, withPhases, type PhasedLine } from './phases'
+import { isError, isOfClient, isOwn, keyOf } from './lines'
+import { GIVE_UP_MS, linkedAmong, namesMember } from './links'
 
 export interface Quoted extends Quotation {
   readonly key: string
@@ -95,7 +95,7 @@ function doubtOf(line: PhasedLine, count: number, member: Member, incident: Case
 
 function novelOf(member: Member, members: readonly Member[], incident: Case, restarts: readonly Period[]): Quoted[] {
   const { onsetMs, baseline, counts, hasGaps = false } = messagesOf(member, incident)
-  const lines = withPhases(member.lines)
+  const lines = phasedLinesOf(member)
   const onPeers = usualOnPeers(member, members, incident)
   const stoppedAtMs =
     lines.find(({ phase, isLast, atMs }) => phase === 'stopping' && isLast && atMs >= onsetMs - TIMING.slackMs)?.atMs ??
@@ -189,7 +189,7 @@ function reasonsOnPeers(onPeers: readonly Quoted[], attempts: readonly Period[])
 
 /** A template masks users and tables, so its first line may be another client's. The commonest one stands for it. */
 function typical(quoted: Quoted): Quoted {
-  const alike = withPhases(quoted.member.lines).filter((line) => keyOf(line) === quoted.key)
+  const alike = phasedLinesOf(quoted.member).filter((line) => keyOf(line) === quoted.key)
   const groups = [...Map.groupBy(alike, ({ message }) => withoutNumbers(message)).values()]
   const line = groups.sort((one, other) => other.length - one.length)[0]?.find(({ atMs }) => atMs >= quoted.line.atMs)
   return line ? { ...quoted, line, lineId: line.id } : quoted
@@ -197,7 +197,7 @@ function typical(quoted: Quoted): Quoted {
 
 /** Returns up to three, earliest first. A message that several members log is quoted from one of them. */
 export function quotationsOf(members: readonly Member[], incident: Case): Quoted[] {
-  const restarts = members.flatMap(({ lines }) => restartsOf(withPhases(lines).filter(isOwn)))
+  const restarts = members.flatMap(restartsOf)
   const novelOn = (some: readonly Member[]): Quoted[] =>
     some.flatMap((member) => novelOf(member, members, incident, restarts)).sort(byLineTime)
   const affected = members.filter((member) => isAffected(member, incident))

@@ -5,6 +5,7 @@ import { errorText, localize, mapText, redactMessage, type Result } from '#core/
 import type { MemberHostState } from '#core/host'
 import type { NodeObservation } from '#core/observation'
 import type { CauseTable } from '../../engines/cause-table'
+import { logsShutdowns } from '../runs/silence'
 import { TIMING, type CapturedMember } from './capture'
 import { copiedIdsOf, spanAfter } from './copies'
 import { readCounters } from './counters'
@@ -14,7 +15,6 @@ import { explainFailure } from './failure'
 import { isTight, lackOf, type Member } from './finding'
 import { isOwn, recognise } from './lines'
 import type { Sighting } from './sightings'
-import { logsShutdowns } from './silence'
 import { parseSockets, socketsScript } from './sockets'
 
 export interface Readers {

@@ -4,14 +4,12 @@ import { carriesError, isCandidate, speaksOfFailure } from '#core/evidence'
 import { causeByKind } from '#core/observe/causes'
 import type { CauseTable } from '../../engines/cause-table'
 import { TIMING } from '../causes/capture'
-import { keyOf } from '../causes/excerpt'
 import { between } from '../causes/finding'
-import { isBlank, isError, isOfClient, recognise, type Line } from '../causes/lines'
-import { isOrderly, withPhases, type PhasedLine } from '../causes/phases'
+import { isBlank, isError, isOfClient, keyOf, namesFault, type Line } from '../causes/lines'
 import { clientErrorOf } from '../client-errors/log-reading'
 import type { Course } from '../past/events'
 import type { Period } from '../past/evidence'
-import { namesFault } from '../past/runs'
+import { isOrderly, phasedLinesOf, type PhasedLine } from '../runs/phases'
 import type { FileMember } from '.'
 import type { Failure } from './failures'
 import { isPassing } from './passing'
@@ -64,7 +62,8 @@ function burstsOf(
     isCandidate(line) && (isError(line) || speaksOfFailure(line) || (line.severity === 'warning' && carriesError(line)))
   // Without times there are no episodes, so a promotion or a recovery is reported here.
   const isEvent = ({ atMs, kind }: Line): boolean => isUndated(atMs) && causeByKind(kind ?? '') !== undefined
-  const phased = withPhases(counted.map(({ entry }) => recognise(entry, table)))
+  const phased = phasedLinesOf(course.member)
+  const weights = new Map(counted.map(({ entry, count, spanMs }) => [entry.id, { count, spanMs }]))
   const beginnings = new Map(phased.toReversed().map(({ kind, atMs }) => [kind, atMs]))
   const isExplained = (line: Line): boolean =>
     explained.some(
@@ -80,7 +79,7 @@ function burstsOf(
   const hasFailed = (line: PhasedLine): boolean =>
     failureAt.has(line.id) && !(line.kind === 'quorum-lost' && isInOrder(line))
   const lines = phased
-    .map((line, at) => ({ ...line, count: counted[at]?.count ?? 1, spanMs: counted[at]?.spanMs ?? 0 }))
+    .map((line) => ({ ...line, count: 1, spanMs: 0, ...weights.get(line.id) }))
     .filter((line) => line.count > 0 && !isBlank(line) && !isExplained(line) && !line.isUnrelated)
     .filter((line) => namesFault(line) || hasFailed(line) || isEvent(line) || (complains(line) && !isInOrder(line)))
   const isServersError = (line: Line): boolean => isError(line) && line.kind === null && !isClients(line, table)

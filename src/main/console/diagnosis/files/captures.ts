@@ -1,15 +1,13 @@
 /** Prepares the entries of log files for the ordinary diagnosis. Pure. */
 import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
-import { speaksOfFailure } from '#core/evidence'
 import { causeByKind } from '#core/observe/causes'
 import type { Engine } from '../../engines'
-import { TIMING, type Capture, type CapturedMember } from '../causes/capture'
-import { addEntries, keyOf } from '../causes/excerpt'
+import { TIMING, type Capture, type CapturedMember, type Downtime } from '../causes/capture'
+import { addEntries } from '../causes/excerpt'
 import { between } from '../causes/finding'
-import { isOwn, type Line } from '../causes/lines'
-import { isStartupAdvice } from '../causes/links'
-import type { PhasedLine } from '../causes/phases'
-import { witnessesOf, type PastEvidence } from '../past/evidence'
+import { keyOf, type Line } from '../causes/lines'
+import { witnessesOf, type PastEvidence, type Witness } from '../past/evidence'
+import { runAt, runsOf } from '../runs'
 import type { FileMember } from '.'
 import type { Burst } from './bursts'
 
@@ -18,36 +16,29 @@ const ANY_SYMPTOM = ['writes-failing', 'standby-astray', 'no-leader', 'disk-full
 
 function endsProcess({ kind, severity }: Line): boolean {
   const { ending, prevents } = causeByKind(kind ?? '') ?? {}
-  return ending !== undefined || prevents === 'start' || (prevents === 'running' && severity === 'fatal')
+  return ending !== undefined || (prevents === 'running' && severity === 'fatal')
 }
 
-/** True if a log ends with the complaint of a start. */
-function isLastWord(line: PhasedLine, lines: readonly Line[]): boolean {
-  if (line.kind !== null || line.phase !== 'down' || line.id !== lines.findLast(isOwn)?.id) return false
-  return speaksOfFailure(line) && !isStartupAdvice(line)
+/** Returns the period in which the lines of a burst show the member down, as polls would have seen it. */
+function downtimeOf(witness: Witness, { fromMs, toMs, lines }: Burst): Downtime | null {
+  const failed = runsOf(witness).flatMap((run) =>
+    run.start?.outcome === 'failed' ? run.lines : run.secondStarts.flatMap(({ reason }) => reason ?? []),
+  )
+  const failedIds = new Set(failed.map(({ id }) => id))
+  const down = lines.find((line) => line.nodeId === witness.nodeId && (endsProcess(line) || failedIds.has(line.id)))
+  if (down === undefined) return null
+  // A slow start may have begun long before its first error.
+  const { start, readyLines = [] } = runAt(witness, fromMs) ?? {}
+  const isStarting = start && start.line.atMs >= fromMs - TIMING.faultMs && between(readyLines, 0, fromMs).length === 0
+  const upAtMs = isStarting ? start.line.atMs : fromMs
+  return { upAtMs, downAtMs: down.atMs, refusedAtMs: down.atMs, untilMs: toMs, isOver: false }
 }
 
-/** True for a fatal line after which a process that was starting logs no more. */
-function endsStart({ id, severity, phase, pid, atMs }: PhasedLine, lines: readonly Line[]): boolean {
-  if (severity !== 'fatal' || phase !== 'down') return false
-  const at = lines.findIndex((line) => line.id === id)
-  const start = lines.slice(0, at).findLast(({ kind }) => kind === 'starting' || kind === 'ready')
-  const nextMs = lines.slice(at).find(({ kind }) => kind === 'starting')?.atMs ?? Infinity
-  const later = between(lines, atMs + TIMING.slackMs, nextMs - TIMING.leadMs)
-  return start?.kind === 'starting' && start.pid === pid && !later.some(isOwn)
-}
-
-export function captureOfBurst({ fromMs, toMs, lines }: Burst, past: PastEvidence, engine: Engine): Capture {
-  const members = witnessesOf(past).map(({ table, entries, ...witness }) => {
-    const own = lines.filter(({ nodeId }) => nodeId === witness.nodeId)
-    const downAtMs = own.find(
-      (line) => endsProcess(line) || isLastWord(line, witness.lines) || endsStart(line, witness.lines),
-    )?.atMs
-    // A slow start may have begun long before its first error.
-    const turn = between(witness.lines, 0, fromMs).findLast(({ kind }) => kind === 'starting' || kind === 'ready')
-    const upAtMs = turn?.kind === 'starting' && turn.atMs >= fromMs - TIMING.faultMs ? turn.atMs : fromMs
-    const downtime = downAtMs ? { upAtMs, downAtMs, refusedAtMs: downAtMs, untilMs: toMs, isOver: false } : null
-    const member = { ...witness, lines: [], downtime }
+export function captureOfBurst(burst: Burst, past: PastEvidence, engine: Engine): Capture {
+  const { fromMs, toMs, lines } = burst
+  const members = witnessesOf(past).map((witness) => {
+    const { table, entries, ...saved } = witness
+    const member = { ...saved, lines: [], downtime: downtimeOf(witness, burst) }
     return { ...member, ...addEntries(member, between(entries, 0, toMs + TIMING.slackMs), { table, sinceMs: fromMs }) }
   })
   return {

@@ -4,7 +4,6 @@ import { TIMING } from '../causes/capture'
 import { cause, type Finding } from '../causes/finding'
 import type { Line } from '../causes/lines'
 import type { Course } from '../past/events'
-import { PAUSE_MS_MAX } from '../past/folding'
 import { joinsOf, patienceOf } from './passing'
 
 export interface Elections {
@@ -23,7 +22,7 @@ export function fruitlessElectionsOf(course: Course): Elections[] {
   for (const event of course.events) {
     const { kind, line } = event
     const isOver = joins.has(event) || kind === 'stop-requested' || kind === 'started'
-    if (isOver || (kind === 'election' && line.atMs - (series.at(-1)?.at(-1)?.atMs ?? Infinity) > PAUSE_MS_MAX))
+    if (isOver || (kind === 'election' && line.atMs - (series.at(-1)?.at(-1)?.atMs ?? Infinity) > TIMING.pauseMs))
       series.push([])
     if (kind === 'election' && !isUndated(line.atMs)) series.at(-1)?.push(line)
   }

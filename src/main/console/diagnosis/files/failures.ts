@@ -4,8 +4,7 @@ import { isUndated } from '#contract/logs'
 import { TIMING } from '../causes/capture'
 import { between } from '../causes/finding'
 import type { Course } from '../past/events'
-import { PAUSE_MS_MAX } from '../past/folding'
-import type { Happening } from '../past/runs'
+import type { Happening } from '../past/turns'
 import { fruitlessElectionsOf } from './elections'
 
 export interface Failure extends Happening {
@@ -25,7 +24,7 @@ function leaderlessOf({ events }: Course, all: readonly Happening[]): Failure[] 
   for (const { kind, parameters, line } of events.filter((each) => each.kind === 'no-leader')) {
     const open = periods.at(-1)
     const sinceMs = open?.last.atMs ?? -Infinity
-    const goesOn = line.atMs - sinceMs <= PAUSE_MS_MAX && between(sightings, sinceMs, line.atMs).length === 0
+    const goesOn = line.atMs - sinceMs <= TIMING.pauseMs && between(sightings, sinceMs, line.atMs).length === 0
     if (open && goesOn) periods.splice(-1, 1, { ...open, last: line })
     else periods.push({ kind, parameters, line, last: line })
   }

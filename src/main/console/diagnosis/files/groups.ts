@@ -4,7 +4,7 @@ import { UNDATED_MS } from '#contract/logs'
 import type { Engine } from '../../engines'
 import type { Course } from '../past/events'
 import { witnessesOf, type PastEvidence } from '../past/evidence'
-import type { CountOf } from '../past/runs'
+import type { CountOf } from '../past/turns'
 import { coursesOf } from '../past/timeline'
 import { periodOf, type FileMember, type LogFiles } from '.'
 
@@ -16,7 +16,7 @@ export interface LoggedGroup {
   readonly courses: readonly Course[]
 }
 
-async function groupOf(engine: Engine, members: readonly FileMember[], countOf: CountOf): Promise<LoggedGroup> {
+async function groupOf(engine: Engine, members: readonly FileMember[]): Promise<LoggedGroup> {
   const periods = members.flatMap(({ counted }) => periodOf(counted) ?? [])
   const toMs = Math.max(UNDATED_MS, ...periods.map((each) => each.toMs))
   const past = {
@@ -25,9 +25,14 @@ async function groupOf(engine: Engine, members: readonly FileMember[], countOf: 
     table: (await engine.loadCauses?.())?.CAUSES,
     fromMs: Math.min(toMs, ...periods.map((each) => each.fromMs)) - 1,
     toMs,
-    members: members.map(({ name, counted }) => ({ nodeId: name, name, entries: counted.map(({ entry }) => entry) })),
+    members: members.map(({ name, counted }) => ({
+      nodeId: name,
+      name,
+      entries: counted.map(({ entry }) => entry),
+      foldedIds: new Set(counted.flatMap(({ entry, count }) => (count === 1 ? [] : entry.id))),
+    })),
   }
-  return { engine, members, past, courses: coursesOf(witnessesOf(past), countOf) }
+  return { engine, members, past, courses: coursesOf(witnessesOf(past)) }
 }
 
 /** A store may run on the hosts of its manager, and then have the same names. */
@@ -51,8 +56,8 @@ export async function groupsOf({ engine, sets, neighbours }: LogFiles) {
   const counts = new Map(counted.flatMap(({ entry, count }) => (count === 1 ? [] : [[entry.id, count] as const])))
   const countOf: CountOf = ({ id }) => counts.get(id) ?? 1
   return {
-    own: await Promise.all(sets.map((members) => groupOf(engine, members, countOf))),
-    stores: await Promise.all(stores.map((store) => groupOf(store.engine, store.members, countOf))),
+    own: await Promise.all(sets.map((members) => groupOf(engine, members))),
+    stores: await Promise.all(stores.map((store) => groupOf(store.engine, store.members))),
     countOf,
   }
 }

@@ -1,12 +1,11 @@
 /** Finds the errors and warnings in log files that neither an incident nor an event of the timeline shows. Pure. */
 import { isUndated } from '#contract/logs'
 import { speaksOfFailure } from '#core/evidence'
-import { keyOf } from '../causes/excerpt'
-import { isBlank, isError, type Line } from '../causes/lines'
-import { withPhases, type PhasedLine } from '../causes/phases'
+import { isBlank, isError, keyOf, namesFault, type Line } from '../causes/lines'
 import type { Course } from '../past/events'
 import type { Period } from '../past/evidence'
-import { namesFault, type CountOf } from '../past/runs'
+import type { CountOf } from '../past/turns'
+import { phasedLinesOf, type PhasedLine } from '../runs/phases'
 
 /** An incident accounts for the repetitions of the lines that it cites, within its period. */
 export interface Cited extends Period {
@@ -37,7 +36,7 @@ export function otherErrorsOf(
   sinceMs: number,
 ): Repetitions[] {
   const shownIds = new Set(events.flatMap(({ line, reason = line }) => [line.id, reason.id]))
-  const notable = withPhases(member.lines).filter(
+  const notable = phasedLinesOf(member).filter(
     (line) => (line.atMs >= sinceMs || isUndated(line.atMs)) && isNotable(line, !!member.table?.hasRoutineWarnings),
   )
   return [...Map.groupBy(notable, keyOf).values()].flatMap((alike) => {

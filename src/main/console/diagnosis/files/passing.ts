@@ -5,16 +5,17 @@ import { TIMING } from '../causes/capture'
 import { between } from '../causes/finding'
 import type { Line } from '../causes/lines'
 import { failsToConnect } from '../causes/logged-reason'
-import type { PhasedLine } from '../causes/phases'
 import type { Course } from '../past/events'
-import type { Happening } from '../past/runs'
+import type { Happening } from '../past/turns'
+import { readyLinesOf, startsOf } from '../runs'
+import type { PhasedLine } from '../runs/phases'
 
 /** How long such a fault may last. The members of a new cluster wait for each other's starts. */
 const PASSING_MS = { running: 30_000, forming: TIMING.faultMs }
 
 const OF_JOINING: readonly Line['kind'][] = ['join-failed', 'not-member']
 const OF_REPLICATING: readonly Line['kind'][] = ['slot-missing', 'login-refused', 'peer-lost']
-const ENDS: readonly EventKind[] = ['start-failed', 'crashed', 'killed', 'exited']
+const ENDS: readonly EventKind[] = ['start-failed', 'crashed', 'killed', 'exited', 'stop-requested', 'stopped']
 const REPLICATES: readonly EventKind[] = ['replicates', 'transfer-received']
 const HAS_LEADER: readonly EventKind[] = [
   'leader-known',
@@ -39,13 +40,11 @@ export function joinsOf({ member: { table }, events }: Course): Happening[] {
 
 /** True if the member has just been started, or is about to be by its manager, and has not joined yet. */
 function isForming({ atMs }: Line, course: Course): boolean {
-  const near = between(course.member.lines, atMs - PASSING_MS.forming, atMs + PASSING_MS.forming)
-  const starts = near.filter(({ kind }) => kind === 'starting')
+  const starts = between(startsOf(course.member), atMs - PASSING_MS.forming, atMs + PASSING_MS.forming)
   const start = starts.findLast((each) => each.atMs <= atMs)
   const hasJoined = joinsOf(course).some(({ line }) => line.atMs >= (start?.atMs ?? 0) && line.atMs < atMs)
-  return (
-    !hasJoined && (start ? true : starts.length > 0 && !near.some((each) => each.kind === 'ready' && each.atMs < atMs))
-  )
+  const wasReady = between(readyLinesOf(course.member), atMs - PASSING_MS.forming, atMs - 1).length > 0
+  return !hasJoined && (start !== undefined || (starts.length > 0 && !wasReady))
 }
 
 /** The longest time for which a fault that begins with this line is no incident. */
@@ -61,10 +60,7 @@ function proofsOf(line: PhasedLine, course: Course): Line[] {
     (isOfReplication || kind === 'store-lost' || (kind === null && severity !== 'fatal')) && isForming(line, course)
   const hasOwnProof = isOfReplication && member.table?.past?.resumes !== undefined && phase === 'running'
   if (OF_JOINING.includes(kind) || (isOfForming && !hasOwnProof))
-    return [
-      ...joinsOf(course).map((each) => each.line),
-      ...member.lines.filter((each) => each.kind === 'ready' && phase === 'starting'),
-    ]
+    return [...joinsOf(course).map((each) => each.line), ...(phase === 'starting' ? readyLinesOf(member) : [])]
   return isOfReplication ? events.flatMap((each) => (REPLICATES.includes(each.kind) ? each.line : [])) : []
 }
 
@@ -78,9 +74,6 @@ export function isPassing(series: readonly PhasedLine[], course: Course): boolea
   const isMeanwhile = ({ atMs }: Line): boolean => atMs > first.atMs && atMs <= overAtMs
   return (
     !course.events.some(({ kind, line }) => ENDS.includes(kind) && isMeanwhile(line)) &&
-    !course.member.lines.some(
-      (line) =>
-        (line.kind === 'stopped' || (line.kind === 'starting' && line.program === first.program)) && isMeanwhile(line),
-    )
+    !startsOf(course.member).some((line) => line.program === first.program && isMeanwhile(line))
   )
 }

@@ -1,17 +1,13 @@
 /** Finds the periods in which a member did not run, from its log, its peers' logs and its start time. Pure. */
-import { speaksOfFailure } from '#core/evidence'
 import { mayBeStopped } from '#core/observation'
-import { ENDINGS, FATAL_FAULTS, START_FAILURES } from '#core/observe/causes'
 import { TIMING } from '../causes/capture'
 import { between, byTime } from '../causes/finding'
-import { isError, isOwn, type Line } from '../causes/lines'
-import { withPhases, type PhasedLine } from '../causes/phases'
-import { isServers, statedTimeOf, verdictOfStart } from '../causes/silence'
+import { statedTimeOf } from '../causes/lines'
+import { hasServed, lastSignOf, runsOf, type End, type ProcessRun } from '../runs'
 import { correctedMs, isAbsent, lastBurstOf, signsOf, type Period, type Witness } from './evidence'
-import { provenUntilMs, unannouncedReturnsOf } from './proofs'
-import { failsUnannounced, survivalOf } from './starts'
+import { provenUntilMs } from './proofs'
 
-const { slackMs, togetherMs, shutdownMs, faultMs } = TIMING
+const { slackMs, togetherMs, shutdownMs } = TIMING
 /** A peer may learn of a closed connection only with its next message, but before replication times out. */
 const NOTICE_MS = 60_000
 /** A connection that closes this shortly before a promotion was closed by it. */
@@ -27,123 +23,78 @@ export interface Absence {
    */
   readonly ending: 'clean' | 'abrupt' | 'unknown' | 'observed' | 'presumed'
   /** The member still ran at this time. */
-  upAtMs: number | null
+  readonly upAtMs: number | null
   /** The first evidence that the member was gone. */
-  downAtMs: number | null
+  readonly downAtMs: number | null
   /** The last line of a clean shutdown. */
-  stoppedAtMs?: number
+  readonly stoppedAtMs?: number
   /** Null if the member was still down at the end of the period. */
-  backAtMs: number | null
-  hasFailedToStart?: boolean
+  readonly backAtMs: number | null
+  readonly hasFailedToStart?: boolean
   /** The log does not say when the member was ready again, but shows that it started or ran. */
-  isReturnUnseen?: boolean
+  readonly isReturnUnseen?: boolean
   /** Set if the log may lack lines: the absence is proven only until then. */
-  lastedUntilMs?: number
+  readonly lastedUntilMs?: number
   /** Nothing but a start suggests that the member failed. */
   readonly isUnproven?: boolean
 }
 
-const isAmong = (kinds: readonly string[], { kind, isDetail }: Line): boolean => !isDetail && kinds.includes(kind ?? '')
-
-/** The kernel also logs other victims, and some engines log `exited` when they only drop a peer. */
-export const isEnding = (line: Line): boolean =>
-  isAmong(ENDINGS, line) && line.program !== 'kernel' && !(line.kind === 'exited' && isOwn(line))
-
-/** A fatal error between an end and the next successful start counts, whether or not a pattern knows it. */
-const failsStart = (line: PhasedLine): boolean =>
-  isAmong([...START_FAILURES, ...FATAL_FAULTS], line) ||
-  (line.phase === 'down' && line.severity === 'fatal' && line.kind === null && !line.isClientText)
-
-export const isClean = ({ kind, message, fields }: Line): boolean =>
-  kind === 'exited'
-    ? fields['exitCode'] === '0' || /successfully|Succeeded|status=0\//.test(message)
-    : kind === 'stopped' || kind === 'deleted'
-
-/** Returns the times at which the server is known to have run, oldest first. */
-function signsOfLife(member: Witness): number[] {
-  const { lines, table, before } = member
-  const own = lines.filter((line) => isServers(line, table) && !line.isTimeEstimated)
-  return [...own, ...signsOf(member, 'leads'), ...(before?.reachability === 'ok' ? [before] : [])]
-    .sort(byTime)
-    .map(({ atMs }) => atMs)
+/** Returns the last time before `nextMs` at which the server is known to have run. */
+function lastSignMsOf(run: ProcessRun | undefined, nextMs: number, member: Witness): number | null {
+  const { before } = member
+  const signs = [
+    run && lastSignOf(run, nextMs, member),
+    between(signsOf(member, 'leads'), 0, nextMs - TIMING.preambleMs).at(-1),
+    before?.reachability === 'ok' && before.atMs < nextMs ? before : undefined,
+  ]
+  const times = signs.flatMap((each) => each?.atMs ?? [])
+  return times.length > 0 ? Math.max(...times) : null
 }
 
-/** Returns the absence before a start whose log has no end. `start` begins with its first line. */
-function absenceBeforeStart(member: Witness, start: readonly Line[], upAtMs: number | null): Absence {
-  const { table, logSpan, before, after } = member
-  const atMs = start[0]?.atMs ?? 0
-  const absence = { member, upAtMs, downAtMs: atMs, backAtMs: null }
-  const verdict = verdictOfStart(start)
-  if (verdict?.kind === 'recovery') return { ...absence, ending: 'abrupt' }
-  const isWhole = logSpan !== null && logSpan[0] <= (upAtMs ?? atMs)
-  // A whole log without a shutdown contradicts the start: a tool may have run the recovery.
-  if (verdict && isWhole) return { ...absence, ending: 'unknown' }
-  if (verdict) {
-    const statedMs = statedTimeOf(verdict) ?? Infinity
-    const downAtMs = statedMs >= (upAtMs ?? 0) - slackMs ? Math.min(Math.max(statedMs, upAtMs ?? 0), atMs) : atMs
-    return { ...absence, ending: 'clean', downAtMs }
-  }
-  const wouldTell = isWhole && table?.lines.some(([kind]) => kind === 'stopped') === true
+const endingOf = ({ how, request }: End): Absence['ending'] =>
+  request || how === 'requested' ? 'clean' : how === 'unknown' ? how : 'abrupt'
+
+/** Returns how an absence begins, or undefined if the log does not show that the process has run and ended. */
+function beginningOf(run: ProcessRun, next: ProcessRun | undefined, member: Witness) {
+  const { end, start } = run
+  // Without an earlier run, a failed start is an absence only if it has crashed or aborted.
+  if (end === null || (start?.outcome === 'failed' && (end.line?.isDetail ?? !end.line))) return undefined
+  const [ending, logged] = [endingOf(end), end.request ?? end.line]
+  if (logged)
+    return { ending, upAtMs: logged.atMs, downAtMs: logged.atMs, ...(end.line && { stoppedAtMs: end.line.atMs }) }
+  if (!next?.start) return undefined
+  const { line, verdict } = next.start
+  const upAtMs = lastSignMsOf(run, line.atMs, member)
+  if (!hasServed(run, line.atMs, member) && (verdict?.kind !== 'recovery' || upAtMs === null)) return undefined
+  const statedMs = (ending === 'clean' && verdict && statedTimeOf(verdict)) || Infinity
+  const downAtMs =
+    statedMs >= (upAtMs ?? 0) - slackMs ? Math.min(Math.max(statedMs, upAtMs ?? 0), line.atMs) : line.atMs
   // The log before a start from a backup may have come with that backup.
-  const mayBeCopy = before === undefined && start.some(({ clears }) => clears === 'recovery')
-  return { ...absence, ending: wouldTell ? 'abrupt' : 'unknown', isUnproven: mayBeCopy || after === undefined }
+  const mayBeCopy = member.before === undefined && next.lines.some(({ clears }) => clears === 'recovery')
+  return { ending, upAtMs, downAtMs, isUnproven: !verdict && (mayBeCopy || member.after === undefined) }
 }
 
-/** True if the log ends with a start that has not complained. */
-function endsWithQuietStart({ lines, table }: Witness, sinceMs: number): boolean {
-  const start = lines.findLastIndex(({ kind, atMs }) => kind === 'starting' && atMs >= sinceMs)
-  const own = lines.slice(start).filter((line) => isServers(line, table) && line.kind !== 'routine')
-  const last = own.at(-1)
-  return start >= 0 && !own.some((line) => isError(line) || line.isLast) && !(last && speaksOfFailure(last))
-}
-
-function loggedAbsences(member: Witness, life: readonly number[]): Absence[] {
-  const lines = withPhases(member.lines)
-  const returnIds = unannouncedReturnsOf(member)
-  const absences: Absence[] = []
-  let open: Absence | undefined
-  let isStarting = false
-  let ready: Line | undefined
-  // The lines before this one are those of a second start, beside a server that went on running.
-  let survival: Line | undefined
-  for (const [at, line] of lines.entries()) {
-    const { kind, atMs } = line
-    if (survival && survival !== line) continue
-    const mayBeSecond = kind === 'starting' && !open && !isStarting && member.after === undefined
-    survival = mayBeSecond ? survivalOf(lines.slice(at), ready, member) : undefined
-    if (survival) continue
-    if (kind === 'ready' || returnIds.has(line.id)) {
-      if (open) Object.assign(open, { backAtMs: atMs, isReturnUnseen: kind !== 'ready' })
-      open = undefined
-      isStarting = false
-      ready = line
-    } else if (open) {
-      if (kind === 'stopped') open.stoppedAtMs = atMs
-      open.hasFailedToStart ||= (line.isRetry && isStarting) || failsStart(line)
-      isStarting ||= kind === 'starting'
-    } else if (isEnding(line)) {
-      open = { member, ending: isClean(line) ? 'clean' : 'abrupt', upAtMs: atMs, downAtMs: atMs, backAtMs: null }
-      absences.push(open)
-    } else if (!isStarting && failsUnannounced(line, lines[at + 1], ready)) {
-      const upAtMs = lines.findLast((each) => each.atMs <= atMs && each.pid !== line.pid && isOwn(each))?.atMs ?? null
-      open = { ...absenceBeforeStart(member, [line], upAtMs), hasFailedToStart: true }
-      absences.push(open)
-    } else if ((kind === 'starting' || kind === 'recovery') && !isStarting) {
-      isStarting = true
-      const upAtMs = Math.max(
-        life.findLast((each) => each < atMs - TIMING.preambleMs) ?? -Infinity,
-        ready?.atMs ?? -Infinity,
-      )
-      const start = between(lines.slice(at), atMs, atMs + togetherMs)
-      // Installers and copy tools write to the same log before a first start.
-      const hasRun = ready !== undefined || member.before !== undefined || (life[0] ?? atMs) < atMs - faultMs
-      if (!(hasRun || (verdictOfStart(start)?.kind === 'recovery' && upAtMs > -Infinity))) continue
-      open = absenceBeforeStart(member, start, upAtMs > -Infinity ? upAtMs : null)
-      absences.push(open)
-    }
+/** An absence is the gap between two runs that have served. */
+function gapsOf(member: Witness): Absence[] {
+  const runs = runsOf(member)
+  const gaps: Absence[] = []
+  let back = 0
+  for (const [at, run] of runs.entries()) {
+    const beginning = at >= back ? beginningOf(run, runs[at + 1], member) : undefined
+    if (beginning === undefined) continue
+    back = at + 1
+    while (runs[back]?.readyLines.length === 0) back += 1
+    const [attempts, [ready] = []] = [runs.slice(at + 1, back), runs[back]?.readyLines]
+    const isStarting = member.after === undefined && attempts.at(-1)?.end === null
+    gaps.push({
+      ...beginning,
+      member,
+      backAtMs: ready?.atMs ?? null,
+      hasFailedToStart: [run, ...attempts].some(({ start }) => start?.outcome === 'failed'),
+      isReturnUnseen: ready ? ready.kind !== 'ready' : isStarting,
+    })
   }
-  if (open && member.after === undefined) open.isReturnUnseen = endsWithQuietStart(member, open.downAtMs ?? 0)
-  return absences
+  return gaps
 }
 
 /** Returns when the server started, if it has done so since its last poll. */
@@ -155,11 +106,16 @@ function restartedAtMs({ before, after }: Witness): number | undefined {
 }
 
 /** Reconciles the log with the polls on both sides of the period. */
-function withPolls(logged: readonly Absence[], member: Witness, life: readonly number[], period: Period): Absence[] {
+function withPolls(logged: readonly Absence[], member: Witness, period: Period): Absence[] {
   const { before, after } = member
   const ended = logged.filter(({ backAtMs }) => backAtMs !== null && backAtMs >= period.fromMs)
   const open = logged.find(({ backAtMs }) => backAtMs === null)
-  const silent = { member, upAtMs: life.at(-1) ?? null, downAtMs: null, backAtMs: null }
+  const silent = {
+    member,
+    upAtMs: lastSignMsOf(runsOf(member).at(-1), Infinity, member),
+    downAtMs: null,
+    backAtMs: null,
+  }
   if (after === undefined) return [...ended, open ?? { ...silent, ending: 'presumed' }]
   if (isAbsent(after)) return [...ended, open ?? { ...silent, ending: 'unknown' }]
   // Whatever else holds its port is no proof that the member is back.
@@ -204,9 +160,8 @@ function withProvenLength(absence: Absence, peers: readonly Witness[]): Absence 
 /** Oldest first. */
 export function absencesOf(member: Witness, peers: readonly Witness[], period: Period): Absence[] {
   if (member.failure) return [{ member, ending: 'abrupt', upAtMs: period.fromMs, ...member.failure }]
-  const life = signsOfLife(member)
   const wasDown = member.before !== undefined && isAbsent(member.before)
-  return withPolls(loggedAbsences(member, life), member, life, period).map((each, at) =>
+  return withPolls(gapsOf(member), member, period).map((each, at) =>
     wasDown && at === 0
       ? { ...each, ending: 'observed', upAtMs: period.fromMs, downAtMs: period.fromMs }
       : withProvenLength(datedByPeers(each, peers, period), peers),

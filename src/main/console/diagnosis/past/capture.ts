@@ -2,7 +2,8 @@
 import { TIMING, type Capture, type CapturedMember, type Downtime } from '../causes/capture'
 import { addEntries } from '../causes/excerpt'
 import { between } from '../causes/finding'
-import { logsShutdowns } from '../causes/silence'
+import { readyLinesOf } from '../runs'
+import { logsShutdowns } from '../runs/silence'
 import type { Absence } from './absences'
 import type { Disruption } from './disruptions'
 import type { PastEvidence, Witness } from './evidence'
@@ -27,14 +28,12 @@ function downtimeOf({ member, upAtMs, downAtMs, backAtMs }: Absence, atMs: numbe
 }
 
 function capturedMember(witness: Witness, scope: Scope, { toMs }: PastEvidence): CapturedMember {
-  const { table, entries, lines, before: _before, after: _after, failure: _failure, ...saved } = witness
+  const { table, entries, lines: _lines, before: _before, after: _after, failure: _failure, ...saved } = witness
   const { sinceMs, untilMs } = scope
   const own = scope.disruptions.filter(({ member }) => member === witness)
   const { absence, atMs } = own.find((each) => each.absence) ?? {}
   const downtime = absence ? downtimeOf(absence, atMs ?? toMs, toMs) : null
-  const logsRestart = between(lines, sinceMs, untilMs).some(
-    ({ kind, source }) => kind === 'ready' && source !== 'engine',
-  )
+  const logsRestart = between(readyLinesOf(witness), sinceMs, untilMs).some(({ source }) => source !== 'engine')
   const member = {
     ...saved,
     lines: [],

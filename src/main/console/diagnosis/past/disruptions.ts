@@ -4,6 +4,7 @@ import { declinesWrites, isLeaderRole } from '#core/observe/group-state'
 import { TIMING } from '../causes/capture'
 import { between, byTime } from '../causes/finding'
 import { isOfClient, type Line } from '../causes/lines'
+import { startsOf } from '../runs'
 import { isCleanRestart, mayHaveRunOn, RESTART_MS_MAX, type Absence } from './absences'
 import {
   correctedMs,
@@ -66,6 +67,9 @@ function predecessorOf({ member, atMs, source }: Promotion, group: Group): Witne
 
 const linesOf = (members: readonly Witness[], fromMs: number, toMs: number): Line[] =>
   members.flatMap(({ lines }) => between(lines, fromMs, toMs)).sort(byTime)
+
+const hasStarted = (member: Witness, fromMs: number, toMs: number): boolean =>
+  between(startsOf(member), fromMs, toMs).length > 0
 
 /** Log files may lack a promotion, or the member that was promoted. Null if polls tell who led afterwards. */
 const lastProofOf = (sinceMs: number, { members }: Group): number | null =>
@@ -153,7 +157,7 @@ function wasSwitchedByHand(
   if (absence && stoppedAtMs <= atMs + slackMs && (absence.backAtMs ?? atMs) >= atMs - togetherMs)
     return absence.ending === 'clean' && absence.backAtMs !== null && atMs - stoppedAtMs <= RESTART_MS_MAX
   const [follows] = between(signsOf(former, 'follows'), atMs - togetherMs, atMs + togetherMs)
-  return follows !== undefined && !between(former.lines, atMs, follows.atMs).some(({ kind }) => kind === 'starting')
+  return follows !== undefined && !hasStarted(former, atMs, follows.atMs)
 }
 
 /** A cluster elects its first leader, too. Without a predecessor, only the engine's own history proves a change. */
@@ -165,13 +169,13 @@ function isFirstElection({ member, atMs, source }: Promotion): boolean {
 }
 
 /** True if the log has the member's start, and shows no source since, like that of a copy restored from a backup. */
-function hasNeverFollowed({ member: { lines, table, before }, atMs, source }: Promotion): boolean {
+function hasNeverFollowed({ member, atMs, source }: Promotion): boolean {
+  const { lines, table, before } = member
   const resumes = table?.past?.resumes
   if (resumes === undefined || before !== undefined || source !== 'log') return false
-  const earlier = between(lines, 0, atMs)
   return (
-    earlier.some(({ kind }) => kind === 'starting') &&
-    !earlier.some(({ kind, message }) => kind === 'peer-lost' || resumes.test(message))
+    hasStarted(member, 0, atMs) &&
+    !between(lines, 0, atMs).some(({ kind, message }) => kind === 'peer-lost' || resumes.test(message))
   )
 }
 
@@ -187,12 +191,11 @@ function leadsUnmanaged({ after }: Witness): boolean {
 function hasNeverLed({ upAtMs, downAtMs }: Absence, promotion: Promotion): boolean {
   const { member, atMs, source } = promotion
   if (upAtMs !== null || downAtMs !== null || source !== 'log' || !member.table?.past?.follows) return false
-  return isFirstElection(promotion) && between(member.lines, 0, atMs).some(({ kind }) => kind === 'starting')
+  return isFirstElection(promotion) && hasStarted(member, 0, atMs)
 }
 
 const isUnexplainedStart = ({ member, ending, downAtMs, backAtMs }: Absence): boolean =>
-  ending === 'unknown' &&
-  between(member.lines, downAtMs ?? Infinity, backAtMs ?? 0).some(({ kind }) => kind === 'starting')
+  ending === 'unknown' && hasStarted(member, downAtMs ?? Infinity, backAtMs ?? 0)
 
 function takeoverOf(promotion: Promotion, sinceMs: number, group: Group): Disruption[] {
   const { member: successor, atMs, source, writableAtMs } = promotion

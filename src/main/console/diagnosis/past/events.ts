@@ -8,7 +8,7 @@ import { between } from '../causes/finding'
 import { isOfClient, isOwn, type Line } from '../causes/lines'
 import type { Witness } from './evidence'
 import type { Promotion } from './leadership'
-import { turnsOf, type CountOf, type Happening, type ProcessState } from './runs'
+import { turnsOf, type Happening, type ProcessState } from './turns'
 
 export interface Change {
   readonly atMs: number
@@ -102,8 +102,8 @@ function standingAfter({ kind, parameters: { to } }: Happening, standing: Standi
 }
 
 /** `promotions` are the member's own. */
-export function courseOf(member: Witness, promotions: readonly Promotion[], countOf: CountOf): Course {
-  const turns = turnsOf(member, countOf)
+export function courseOf(member: Witness, promotions: readonly Promotion[]): Course {
+  const turns = turnsOf(member)
   const promoted = linesOfPromotions(member, promotions)
   const roles: Readonly<Record<string, Role>> = member.table?.past?.hasPrimary
     ? { leads: 'primary', follows: 'replica' }
@@ -135,9 +135,10 @@ export function courseOf(member: Witness, promotions: readonly Promotion[], coun
 
   for (const line of member.lines) {
     const turn = turns.get(line)
-    if (turn?.before) changes.push({ ...turn.before, atMs: Math.max(turn.before.atMs, changes.at(-1)?.atMs ?? 0) })
+    if (turn?.unknownSinceMs !== undefined)
+      changes.push({ state: 'unknown', atMs: Math.max(turn.unknownSinceMs, changes.at(-1)?.atMs ?? 0) })
     if (turn?.event) events.push(turn.event)
-    if (turn && turn.state !== 'running') [standing, known] = [null, {}]
+    if ((turn?.state ?? 'running') !== 'running') [standing, known] = [null, {}]
     state = turn?.state ?? state
     const stated = statedBy(line, member, standing)
     const event = stated && promoted.has(line) ? { ...stated, kind: 'promoted' as const } : stated

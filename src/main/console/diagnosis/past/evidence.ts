@@ -15,6 +15,8 @@ export interface PastMember extends Partial<Pick<CapturedMember, 'host' | 'hostS
   /** The member's last poll before the period, and its first after. */
   readonly before?: NodeObservation | undefined
   readonly after?: NodeObservation | undefined
+  /** The entries whose repetitions a digest has left out. */
+  readonly foldedIds?: ReadonlySet<string>
   /** The failure that its host has recorded. It may end after the period. */
   readonly failure?: { readonly downAtMs: number; readonly backAtMs: number | null } | undefined
 }
@@ -87,7 +89,7 @@ export type Sign = (typeof SIGNS)[number]
 const isSign = (entry: LogEntry, sign: Sign, table: CauseTable | undefined): boolean =>
   isOwn(entry) && !entry.isClientText && table?.past?.[sign]?.test(entry.message) === true
 
-export const signsOf = ({ lines, table }: Witness, sign: Sign): Line[] =>
+export const signsOf = ({ lines, table }: Member, sign: Sign): Line[] =>
   lines.filter((line) => isSign(line, sign, table))
 
 const SHARED_LANDMARKS = ['signal', 'shutdown', 'panic', 'main process exited', 'killed process', 'no space left']

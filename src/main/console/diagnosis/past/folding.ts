@@ -1,8 +1,7 @@
 /** Folds the events of one member that repeat, alone or in a cycle such as "lost its peer, replicates again". Pure. */
 import type { LoggedEvent } from '#contract/log-timeline'
+import { TIMING } from '../causes/capture'
 
-/** After a longer pause, the same event is a new one. */
-export const PAUSE_MS_MAX = 900_000
 /** With fewer rounds, the order of the events says more than their counts. */
 const CYCLE = { shapesMax: 12, roundsMin: 3 }
 
@@ -12,7 +11,7 @@ export type Foldable = LoggedEvent & { readonly isOpen: boolean }
 const shapeOf = ({ kind, parameters, cause }: LoggedEvent): string => JSON.stringify([kind, parameters, cause?.kind])
 
 const follows = (event: Foldable, previous: Foldable | undefined): boolean =>
-  previous === undefined || previous.isOpen || event.atMs - previous.lastAtMs <= PAUSE_MS_MAX
+  previous === undefined || previous.isOpen || event.atMs - previous.lastAtMs <= TIMING.pauseMs
 
 const joined = (first: Foldable, { lastAtMs, count, isOpen }: Foldable): Foldable => ({
   ...first,

@@ -4,6 +4,7 @@ import { knownOr, type Epoch } from '#core/observation'
 import { isLeaderRole } from '#core/observe/group-state'
 import { TIMING } from '../causes/capture'
 import { between, byTime } from '../causes/finding'
+import { startsOf } from '../runs'
 import { correctedMs, groupOf, signsOf, type Period, type Witness } from './evidence'
 
 const { slackMs, togetherMs, faultMs } = TIMING
@@ -31,8 +32,9 @@ export function polledLeader(members: readonly Witness[], side: 'before' | 'afte
 }
 
 function loggedPromotions(member: Witness, members: readonly Witness[]): Promotion[] {
+  const starts = new Set(startsOf(member))
   const turns = member.lines.filter(
-    ({ kind, isDetail }) => !isDetail && ['promoted', 'starting', 'quorum-lost', 'demoted'].includes(kind ?? ''),
+    (line) => starts.has(line) || (!line.isDetail && ['promoted', 'quorum-lost', 'demoted'].includes(line.kind ?? '')),
   )
   const leads = signsOf(member, 'leads')
   const rivals = members.flatMap((each) =>

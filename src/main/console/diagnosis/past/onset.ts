@@ -5,6 +5,7 @@ import { TIMING, type Capture } from '../causes/capture'
 import { diagnose, type Tables } from '../causes/diagnose'
 import { byTime } from '../causes/finding'
 import type { Line } from '../causes/lines'
+import { endsFault } from '../runs'
 import { captureOf } from './capture'
 import { lastBurstOf, witnessesOf, type PastEvidence, type Witness } from './evidence'
 
@@ -13,7 +14,7 @@ function onsetOf({ kind, evidence, leadsTo = [] }: Cause, { lines, table }: Witn
   // A replica that has stopped replicating may say so only once.
   const stopsReplica = leadsTo.every((each) => each === 'replication')
   const isLoggedOnce = evidence === 'logged-once' || stopsReplica
-  const endAt = lines.findLastIndex((line) => line.kind === 'ready' || line.clears === kind)
+  const endAt = lines.findLastIndex((line) => endsFault(line, kind))
   const own = lines.slice(endAt + 1).filter((line) => line.kind === kind && !line.isDetail)
   const lastMs = own.at(-1)?.atMs ?? -Infinity
   const hasResumed = lines.some(({ atMs, message }) => atMs > lastMs && table?.past?.resumes?.test(message))

@@ -3,25 +3,24 @@ import { weightiestEvents, type Lane, type Repeated, type Stay, type Timeline } 
 import { entryText, isUndated } from '#contract/logs'
 import { truncate } from '#core/base'
 import { byTime, firstOf, type Finding } from '../causes/finding'
-import type { Line } from '../causes/lines'
+import { namesFault, type Line } from '../causes/lines'
 import { sentenceOf } from '../causes/sentence'
 import { courseOf, type Course } from './events'
 import type { Period, Witness } from './evidence'
 import { folded } from './folding'
 import { promotionsIn } from './leadership'
-import { namesFault, type CountOf } from './runs'
+import type { CountOf } from './turns'
 
 const LIMITS = { eventsMax: 2_000, staysMax: 200, lineCharactersMax: 300 }
 /** These name the code that has logged a line. */
 const ORIGIN_FIELDS = ['subsystem', 'logger', 'caller']
 
-export function coursesOf(members: readonly Witness[], countOf: CountOf): Course[] {
+export function coursesOf(members: readonly Witness[]): Course[] {
   const promotions = promotionsIn(members, { fromMs: 0, toMs: Infinity })
   return members.map((member) =>
     courseOf(
       member,
       promotions.filter((each) => each.member === member),
-      countOf,
     ),
   )
 }

@@ -1,13 +1,14 @@
 /** Recognises a primary that came back without its data, and whose replicas then copied that state. Pure. */
 import { TIMING } from '../causes/capture'
 import { between } from '../causes/finding'
+import { startsOf } from '../runs'
 import type { Absence } from './absences'
 import { groupOf, signsOf, type Sign, type Witness } from './evidence'
 import { polledLeader } from './leadership'
 
 /** Undefined unless the member's log has its start. */
 function isLoggedWipe({ member, backAtMs }: Absence, members: readonly Witness[]): boolean | undefined {
-  const start = member.lines.findLast(({ kind, atMs }) => kind === 'starting' && atMs <= (backAtMs ?? 0))
+  const start = between(startsOf(member), 0, backAtMs ?? 0).at(-1)
   if (start === undefined || backAtMs === null) return undefined
   const since = (of: Witness, sign: Sign): boolean =>
     between(signsOf(of, sign), start.atMs, backAtMs + TIMING.faultMs).length > 0

@@ -1,29 +1,8 @@
 /** Decides whether a log would have told of a shutdown. The wrong file or a raised level is silent too. Pure. */
-import { LOG_SEVERITIES, type LogEntry } from '#contract/logs'
-import { stampOf } from '#core/log-files'
-import type { CauseTable } from '../../engines/cause-table'
-import { TIMING } from './capture'
-import { between, type Member } from './finding'
-import { isOwn, type Line } from './lines'
-
-/** False for the lines of the system, and for those of the server's manager. */
-export const isServers = (entry: LogEntry, table: CauseTable | undefined): boolean =>
-  isOwn(entry) && entry.program === (table?.translated ?? entry.program)
-
-/** Returns the time with which a message ends, if its zone is known. */
-export function statedTimeOf({ message }: Line): number | undefined {
-  const stamp = stampOf(message.slice(message.lastIndexOf(' at ') + ' at '.length))
-  return stamp?.clock === 'zoned' ? stamp.atMs : undefined
-}
-
-/** Returns the line with which a start tells how the previous process ended. `lines` begin with that start. */
-export function verdictOfStart(lines: readonly Line[]): Line | undefined {
-  const start = between(lines, 0, (lines[0]?.atMs ?? 0) + TIMING.togetherMs)
-  const at = start.findIndex(({ kind, followsCleanStop }) => kind === 'recovery' || followsCleanStop)
-  // The first start from a backup recovers too, although nothing has crashed.
-  const next = start.slice(at).find(({ kind, clears }) => kind === 'starting' || clears === 'recovery')
-  return next?.clears ? undefined : start[at]
-}
+import { LOG_SEVERITIES } from '#contract/logs'
+import { TIMING } from '../causes/capture'
+import { between, type Member } from '../causes/finding'
+import { isServers, type Line } from '../causes/lines'
 
 /** Returns the lines of the program that logs shutdowns, at a level that shows them, in a log that outlives it. */
 const witnessesOf = ({ lines, table }: Member): Line[] =>

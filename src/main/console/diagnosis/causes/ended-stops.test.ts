@@ -1,15 +1,24 @@
 import { expect, test } from 'vitest'
+import { CAUSES } from '../../engines/drivers/etcd/causes'
 import { cause, observed, type Finding, type Member } from './finding'
-import { withoutEndedStops } from './restarts'
+import { withoutEndedStops } from './ended-stops'
 
 const DOWN = { upAtMs: 0, downAtMs: 1_000, refusedAtMs: 1_000, untilMs: 10_000, isOver: false }
 const LONG_DOWN = { ...DOWN, untilMs: 60_000 }
-const STOP = { kind: 'stopped', atMs: 1_000 }
-const START = { kind: 'starting', atMs: 2_000 }
+const line = (kind: string, atMs: number) => ({ kind, atMs, message: kind, detail: '', program: 'etcd', fields: {} })
+const STOP = line('stopped', 1_000)
+const START = line('starting', 2_000)
 
 /** By default, a follower that was stopped, runs again, and does not respond yet. */
 function chainOf(change: object, ...later: Finding['key'][]): string[] {
-  const restarted = { name: 'n1', downtime: DOWN, lines: [STOP, START], hostStates: [{ process: 'running' }] }
+  const restarted = {
+    name: 'n1',
+    table: CAUSES,
+    logSpan: null,
+    downtime: DOWN,
+    lines: [STOP, START],
+    hostStates: [{ process: 'running' }],
+  }
   const member = { ...restarted, ...change } as unknown as Member
   const found = (key: Finding['key'], atMs: number): Finding => cause(key, member, atMs, observed('runs', member, atMs))
   return withoutEndedStops([found('stopped', 1_000), ...later.map((key) => found(key, 5_000))]).map(
@@ -34,14 +43,9 @@ test('a stop explains a short silence of the new process, but not a long one', (
 })
 
 test('afterwards, a stop explains a slow start, but not one that failures held up', () => {
-  const [downtime, ready] = [
-    { ...LONG_DOWN, isOver: true },
-    { kind: 'ready', atMs: 60_000 },
-  ]
+  const [downtime, ready] = [{ ...LONG_DOWN, isOver: true }, line('ready', 60_000)]
   expect(chainOf({ downtime, lines: [STOP, START, ready] })).toEqual(['stopped'])
-  expect(chainOf({ downtime, lines: [STOP, START, { kind: 'join-failed', atMs: 9_000 }, ready] })).toEqual([
-    '(stopped)',
-  ])
+  expect(chainOf({ downtime, lines: [STOP, START, line('join-failed', 9_000), ready] })).toEqual(['(stopped)'])
 })
 
 test.each([

@@ -1,5 +1,6 @@
 /** A requested stop ends with the member's next start, and does not explain what is wrong after that. Pure. */
-import { causeByKind, isMismatch, OUTCOMES } from '#core/observe/causes'
+import { isMismatch, OUTCOMES } from '#core/observe/causes'
+import { runsOf } from '../runs'
 import { TIMING } from './capture'
 import { isLastingFault, onlyBreaksReplication } from './faults'
 import { between, cause, kindOf, noCause, observed, type Finding } from './finding'
@@ -7,32 +8,33 @@ import type { Line } from './lines'
 import { isPresent } from './presence'
 import { NETWORK_KINDS } from './system-errors'
 
-/** Returns the latest line of the start that followed the stop, unless that process has ended too. */
-function startAfter({ atMs, member }: Finding): Line | undefined {
-  const turn = member.lines.findLast(
-    ({ kind }) => kind === 'starting' || kind === 'ready' || causeByKind(kind ?? '')?.ending,
-  )
-  return turn && turn.atMs >= atMs && !causeByKind(turn.kind ?? '')?.ending ? turn : undefined
+/** Returns the run that followed the stop, unless that has ended too. */
+function runAfter({
+  atMs,
+  member,
+}: Finding): { readonly startMs: number; readonly readyMs: number | undefined } | undefined {
+  const { start, readyLines: [ready] = [], end } = runsOf(member).at(-1) ?? {}
+  const startMs = (start?.line ?? ready)?.atMs ?? -Infinity
+  return end || startMs < atMs ? undefined : { startMs, readyMs: ready?.atMs }
 }
 
 function hasReturned(stop: Finding): boolean {
-  const [{ downtime, hostStates }, start] = [stop.member, startAfter(stop)]
-  if (downtime === null) return start?.kind === 'ready'
-  return downtime.isOver || (start !== undefined && hostStates.at(-1)?.process === 'running')
+  const [{ downtime, hostStates }, run] = [stop.member, runAfter(stop)]
+  if (downtime === null) return run?.readyMs !== undefined
+  return downtime.isOver || (run !== undefined && hostStates.at(-1)?.process === 'running')
 }
 
 /** True if the new process has not responded for longer than a restart takes. */
 function staysSilent(stop: Finding): boolean {
-  const { downtime } = stop.member
-  return downtime?.isOver === false && downtime.untilMs - (startAfter(stop)?.atMs ?? Infinity) > TIMING.shutdownMs
+  const [{ downtime }, { startMs = Infinity, readyMs = startMs } = {}] = [stop.member, runAfter(stop)]
+  return downtime?.isOver === false && downtime.untilMs - readyMs > TIMING.shutdownMs
 }
 
 /** True if the new process was ready only much later, and logged failures until then. Some starts are merely slow. */
-function wasHeldUp({ atMs, member: { lines } }: Finding): boolean {
-  const startMs = lines.findLast((line) => line.kind === 'starting' && line.atMs >= atMs)?.atMs ?? Infinity
-  const readyMs = lines.find((line) => line.kind === 'ready' && line.atMs >= startMs)?.atMs ?? -Infinity
+function wasHeldUp(stop: Finding): boolean {
+  const { startMs = Infinity, readyMs = -Infinity } = runAfter(stop) ?? {}
   const isFailure = ({ kind }: Line): boolean => [...OUTCOMES, ...NETWORK_KINDS].some((each) => each === kind)
-  return readyMs - startMs > TIMING.shutdownMs && between(lines, startMs, readyMs).some(isFailure)
+  return readyMs - startMs > TIMING.shutdownMs && between(stop.member.lines, startMs, readyMs).some(isFailure)
 }
 
 function outlasts(finding: Finding, stop: Finding): boolean {
