@@ -14,6 +14,7 @@ import {
 } from '#core/observe'
 import { momentOf, NOW } from '#core/observe/cluster.fixture'
 import { createPendingAlert } from '#console/alerting/health/alerts'
+import { createStop } from '#console/alerting/incidents/write-stops'
 import { createDraftRecord } from '#console/alerting/incidents/incident-record'
 import { judge } from '#console/alerting/incidents/judge'
 import { gatherFacts } from '#console/alerting/incidents/judge/gather'
@@ -159,9 +160,11 @@ export function nextStepOf(known: Console, world: World, situation: Situation, i
   if (symptoms[0] === undefined) return null
   const record = createDraftRecord('incident', INFO.id, NOW, toDiagnosis(symptoms[0]))
   const isStopped = own.writes !== 'accepted'
-  const leaderlessSinceMs = isStopped ? moment.atMs - (isOverdue ? 3_600_000 : 0) : null
+  const stop = isOverdue
+    ? createStop('no-leader', moment.atMs - 3_600_000, { outlasts: 'failover' })
+    : createStop('no-leader', moment.atMs)
   Object.assign(record, { actions, diagnosis: { chain: causesIn(world, known), unread: [], savedLines: 0 } })
-  Object.assign(record.cost, { hasPrimary: true, leaderlessSinceMs })
+  Object.assign(record, { hasPrimary: true, stops: isStopped ? [stop] : [] })
   const whyNot = unreadIds.length === IDS.length ? {} : null
   const manual = ENGINES[world.engine].isAutomatic ? [] : ['failover', 'confirm-primary']
   record.facts = gatherFacts({ record, symptoms }, snapshot, {

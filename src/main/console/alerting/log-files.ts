@@ -22,8 +22,11 @@ import type { Course } from '../diagnosis/past/events'
 import type { Witness } from '../diagnosis/past/evidence'
 import { findingOf, quoted, timelineOf } from '../diagnosis/past/timeline'
 import type { CountOf } from '../diagnosis/past/turns'
-import { incidentOfEpisode } from './incidents/reconstruction'
-import { incidentOfBurst, remedyOf, withoutPolls, withRemedy } from './logged/incidents'
+import type { Account } from './incidents/account'
+import { toIncidentCard } from './incidents/card'
+import { remedyOf } from './incidents/judge/steps'
+import { accountOfEpisode, idOfUnpolled } from './incidents/reconstruction'
+import { accountOfBurst } from './logged/incidents'
 
 const OTHER_ERRORS_MAX = 200
 
@@ -47,22 +50,25 @@ function examine(group: LoggedGroup, store: readonly Course[], sinceMs: number) 
     lateMs: untilMs === null ? (failovers.at(-1)?.atMs ?? capture.sinceMs) + TIMING.faultMs : Infinity,
   }))
   const unfold = unfolding(members)
-  function judged(capture: Capture, own: Diagnosis, judge: (diagnosis: Diagnosis) => Incident): Found {
+  function judged(capture: Capture, own: Diagnosis, accountOf: (diagnosis: Diagnosis) => Account): Found {
     const ofStore = faultsOfStore(own, store)
     const diagnosis = ledBy(ofStore, own)
-    return { capture, diagnosis, ofStore, incident: judge(diagnosis) }
+    const account = accountOf(diagnosis)
+    return { capture, diagnosis, ofStore, incident: toIncidentCard({ ...account, id: idOfUnpolled(account) }) }
   }
   const found = [
     ...episodes
       .filter(({ kind }) => kind !== 'switchover')
       .map((each) =>
-        judged(unfold(each.capture), each.diagnosis, (diagnosis) => incidentOfEpisode({ ...each, diagnosis })),
+        judged(unfold(each.capture), each.diagnosis, (diagnosis) =>
+          accountOfEpisode({ ...each, diagnosis }, 'files', { ...each.period, reason: 'unattached' }),
+        ),
       ),
     ...findBursts(members, courses, explained, failuresOf(courses)).map((burst) => {
       const capture = unfold(captureOfBurst(burst, past, engine))
       const linked = diagnose(capture, new Map([[engine.id, table]]))
       const own = ledBy(faultOfBurst(burst, linked, courses), linked)
-      return judged(capture, own, (diagnosis) => incidentOfBurst(capture, diagnosis, burst))
+      return judged(capture, own, (diagnosis) => accountOfBurst(capture, diagnosis, burst))
     }),
   ]
   const isReported = ({ name, atMs }: LogFilesReport['unexplainedStarts'][number]): boolean =>
@@ -100,10 +106,7 @@ async function explain({ incident, capture, diagnosis, ofStore }: Found): Promis
       sessions: null,
     }
   })
-  return {
-    incident: withRemedy(withoutPolls(incident)),
-    evidence: { ...evidence, members: [...evidence.members, ...added] } satisfies Evidence,
-  }
+  return { incident, evidence: { ...evidence, members: [...evidence.members, ...added] } satisfies Evidence }
 }
 
 const citedBy = ({ incident: { sinceMs, untilMs, diagnosis }, evidence }: ExplainedIncident): Cited => ({

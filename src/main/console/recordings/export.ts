@@ -1,5 +1,4 @@
 /** Makes the recording of an incident, with what the caller may see. */
-import * as v from 'valibot'
 import type { ClusterInfo } from '#contract/clusters'
 import { hasAccess, type Sees } from '#contract/define'
 import { visibleEvidence, type Evidence } from '#contract/diagnosis'
@@ -13,8 +12,8 @@ import type { CallContext } from '#wire/handlers'
 import { mask, type Masking } from '../access/masking'
 import { namesSeenBy, seenBy } from '../access/seen-by'
 import { toIncidentCard } from '../alerting/incidents/card'
-import { incidentRecordSchema } from '../alerting/incidents/incident-record'
 import { NO_INCIDENT, type Incidents } from '../alerting/incidents/incidents'
+import { upgradeIncident } from '../alerting/incidents/upgrade'
 import type { History } from '../clusters/history'
 import { expectedAt, momentAt } from '../clusters/history/observation-reader'
 import { activityEntries } from './activity-entries'
@@ -74,11 +73,10 @@ function hostsAt(atMs: number, clusterIds: readonly string[], { history, hostsOf
 /** The last is its present state. What became known after `endMs` is dated then. */
 function* revisionEntries(whole: Incident, history: History, sees: Sees, endMs: number): Generator<Entry> {
   const stored = inStores(history, ({ incidents }) => incidents.revisions(whole.id))
-  const earlier = stored
-    .slice(0, -1)
-    .flatMap(({ atMs, state }) =>
-      atMs < endMs && v.is(incidentRecordSchema, state) ? { atMs, card: toIncidentCard(state) } : [],
-    )
+  const earlier = stored.slice(0, -1).flatMap(({ atMs, state }) => {
+    const record = atMs < endMs ? upgradeIncident(state) : undefined
+    return record ? { atMs, card: toIncidentCard(record) } : []
+  })
   const present = { atMs: Math.min(endMs, stored.at(-1)?.atMs ?? whole.sinceMs), card: whole }
   for (const { atMs, card } of [...earlier, present]) {
     const incident = card.partOf === undefined && visibleIncident(card, sees)

@@ -8,6 +8,7 @@ import { formatInEnglish } from '../../engines/messages'
 import type { ClusterUpdate } from '../../module'
 import { toIncidentCard } from '../incidents/card'
 import { createDraftRecord, incidentMessage, type IncidentRecord } from '../incidents/incident-record'
+import { createStop } from '../incidents/write-stops'
 import { Gaps, LOOK_BACK_MS } from './gaps'
 import { Placement } from './placement'
 
@@ -56,7 +57,7 @@ const foundDown = (): IncidentRecord => ({
   }),
   isDraft: false,
   keys: ['node-failed:n1'],
-  cost: { leaderlessMs: 0, leaderlessSinceMs: null, requests: null, hasPrimary: true },
+  hasPrimary: true,
   facts: {
     members: [{ nodeId: 'n1', name: 'n1', state: 'down', mayRun: false }],
     symptoms: [],
@@ -175,8 +176,8 @@ test('a fault that has ended since the gap does not date a later incident', () =
 
 /** Returns the record with a stop of writes that the polls have seen since `second`. */
 function stoppedSince(second: number, record: IncidentRecord, isPartial = false): IncidentRecord {
-  const stop = { firstSinceMs: at(second), sinceMs: at(second), untilMs: null, isPartial }
-  return { ...record, facts: { ...record.facts!, writes: 'refused', stop } }
+  const stops = [...record.stops, createStop('refused', at(second), { isPartial })]
+  return { ...record, stops, facts: { ...record.facts!, writes: 'refused' } }
 }
 
 const fieldsOf = (record: IncidentRecord) =>
@@ -192,16 +193,9 @@ test.each([
 ])('a stop that was first seen %s', (_when, second, openedAt, key) => {
   // The logs date the incident, but not its stop of writes.
   const gap = { fromMs: at(0), toMs: at(END), reason: 'closed' } as const
-  const times = { sinceMs: at(1_000), stoppedAtMs: null, resumedAtMs: null, downtime: null }
-  const past = {
-    ...times,
-    gap,
-    kind: 'outage' as const,
-    writes: 'stopped' as const,
-    mayLoseWrites: false,
-    takeovers: [],
-  }
-  const record = stoppedSince(second, { ...foundDown(), sinceMs: at(openedAt), past })
+  const past = { gap, kind: 'outage', sinceMs: at(1_000), isHarmless: false, mayLoseWrites: false, takeovers: [] }
+  const stops = [createStop('no-leader', null, { source: 'log' })]
+  const record = stoppedSince(second, { ...foundDown(), sinceMs: at(openedAt), past, stops })
   new Placement(
     { gap, episodes: [], onsets: [], absentIds: [], isProvisional: false },
     { records: () => [record], save: () => undefined, onFound: () => undefined, mayAlert: () => true },

@@ -315,7 +315,7 @@ export class CatchUp {
         records: () => this.#incidents.recordsSince(clusterId, findings.gap.fromMs),
         mayAlert: platform.ha.mayNotify,
         save: (record, capture) => {
-          if (capture !== undefined && record.keys.length === 0)
+          if (capture !== undefined && record.source === 'gap')
             clusters.recorder.history?.incidents.saveCapture(record, capture)
           else if (capture !== undefined) diagnosis.causes.backdate(record.id, capture)
           this.#incidents.saveReconstructed(record)

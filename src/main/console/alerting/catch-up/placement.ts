@@ -5,10 +5,12 @@ import type { Episode } from '../../diagnosis/past/episodes'
 import type { Onset } from '../../diagnosis/past/onset'
 import { isUnobserved } from '../incidents/correlation'
 import { hasLostWrites } from '../incidents/failovers'
-import type { IncidentRecord, RecordedLoss } from '../incidents/incident-record'
+import type { RecordedLoss } from '../incidents/account'
+import type { IncidentRecord } from '../incidents/incident-record'
 import { INCIDENT_LIMITS as LIMITS } from '../incidents/limits'
-import { addFailovers, pastOf, recordOfEpisode } from '../incidents/reconstruction'
+import { addFailovers, pastOf, recordOfEpisode, stopOf } from '../incidents/reconstruction'
 import { isStanding } from '../incidents/symptoms'
+import { createStop, firstPolledMs, loggedStopOf, polledStopsOf, withLoggedStop } from '../incidents/write-stops'
 
 /** A fault that was there at the end of a gap has its incident within this time. */
 const CONFIRMED_MS = 90_000
@@ -34,8 +36,7 @@ export interface PlacementPorts {
   readonly mayAlert: () => boolean
 }
 
-/** A record that only an episode has made has had no symptom. */
-const isPolled = ({ keys }: IncidentRecord): boolean => keys.length > 0
+const isPolled = ({ source }: IncidentRecord): boolean => source === 'polls'
 
 /** Writes resume with a failover, but the partition behind it may go on. */
 const lasts = ({ untilMs, isStillCutOff }: Episode): boolean => untilMs === null || isStillCutOff
@@ -54,7 +55,8 @@ function continues(record: IncidentRecord, episode: Episode, gap: Gap): boolean 
   const isNamed = head.nodeIds.some((id) => nodeIds.includes(id))
   const states = facts?.members.flatMap(({ nodeId, state }) => (nodeIds.includes(nodeId) && state) || []) ?? []
   const isAboutMember = isNamed && (head.family === 'member' || (isUnobserved(head) && !record.blindness?.isWhole))
-  if (!isOver) return isAboutMember || states.length > 0 || (episode.writes === 'stopped' && facts?.stop !== undefined)
+  if (!isOver)
+    return isAboutMember || states.length > 0 || (episode.writes === 'stopped' && polledStopsOf(record).length > 0)
   if (episode.failovers.length === 0 || episode.kind === 'switchover') return false
   return (
     (isNamed && head.family === 'member' && sinceMs < gap.fromMs) ||
@@ -89,15 +91,15 @@ function isAboutAnother(record: IncidentRecord, episode: Episode, { episodes, ga
 }
 
 /** True if the polls at the end of the gap found writes stopped. */
-function isStoppedAtEnd({ isDraft, facts }: IncidentRecord, { toMs }: Gap): boolean {
-  const stop = facts?.stop
-  return !isDraft && stop !== undefined && stop.firstSinceMs <= toMs + LIMITS.newsMs && (stop.untilMs ?? toMs) >= toMs
+function isStoppedAtEnd(record: IncidentRecord, { toMs }: Gap): boolean {
+  const acceptedAtMs = polledStopsOf(record).at(-1)?.acceptedAtMs ?? toMs
+  return !record.isDraft && firstPolledMs(record) <= toMs + LIMITS.newsMs && acceptedAtMs >= toMs
 }
 
 /** Null if neither the polls, the engine nor a log dates the record's first stop of writes. */
-function stopStartOf({ past, facts, wasFoundStopped }: IncidentRecord): number | null {
-  const loggedMs = past?.writes === 'stopped' ? past.stoppedAtMs : null
-  return loggedMs ?? (wasFoundStopped ? null : (facts?.stop?.firstSinceMs ?? null))
+function stopStartOf(record: IncidentRecord): number | null {
+  const [logged, [polled]] = [loggedStopOf(record), polledStopsOf(record)]
+  return (logged?.untilMs === null ? logged.sinceMs : null) ?? (polled?.wasFound ? null : (polled?.sinceMs ?? null))
 }
 
 export class Placement {
@@ -139,8 +141,9 @@ export class Placement {
   #markFoundStopped(record: IncidentRecord): void {
     const { fromMs, toMs } = this.#findings.gap
     const firstPollMs = Math.max(fromMs + LIMITS.gapMs, toMs - LIMITS.aftermathMs)
-    if (record.wasFoundStopped || (record.facts?.stop?.firstSinceMs ?? 0) < firstPollMs) return
-    record.wasFoundStopped = true
+    const [first] = polledStopsOf(record)
+    if (!first || first.wasFound || firstPolledMs(record) < firstPollMs) return
+    first.wasFound = true
     this.#ports.save(record)
   }
 
@@ -152,15 +155,14 @@ export class Placement {
     const { gap, episodes } = this.#findings
     const last = episodes.findLast(({ writes }) => writes === 'resumed')
     const record = last && this.#ports.records().find(({ id }) => this.#placed.get(id) === last)
-    if (record?.past?.writes !== 'resumed' || stopped.some(({ id }) => id === record.id)) return
-    const { past } = record
-    const readyAtMs = past.resumedAtMs ?? gap.toMs
+    const logged = record && loggedStopOf(record)
+    if (!logged || logged.untilMs === null || stopped.some(({ id }) => id === record.id)) return
+    const { untilMs: readyAtMs, beforeMs } = logged
     const mayBeSameStop = (each: IncidentRecord): boolean =>
-      !each.facts?.stop?.isPartial && (stopStartOf(each) ?? 0) <= readyAtMs + LIMITS.aftermathMs
+      polledStopsOf(each).some(({ isPartial }) => !isPartial) &&
+      (stopStartOf(each) ?? 0) <= readyAtMs + LIMITS.aftermathMs
     if (!stopped.some(mayBeSameStop)) return
-    const sinceReadyMs = Math.max(0, Math.ceil(gap.toMs - readyAtMs))
-    const downtime = past.downtime && { ...past.downtime, atMostMs: past.downtime.atMostMs + sinceReadyMs }
-    record.past = { ...past, writes: 'stopped', resumedAtMs: null, downtime }
+    Object.assign(logged, { untilMs: null, beforeMs: beforeMs && beforeMs + Math.max(0, gap.toMs - readyAtMs) })
     this.#ports.save(record)
   }
 
@@ -204,6 +206,7 @@ export class Placement {
     if (!isProvisional && record.past?.isFinal !== true) this.#ports.onFound(episode)
     this.#placed.set(record.id, episode)
     record.past = { ...pastOf(episode, gap), isFinal: !isProvisional }
+    record.stops = withLoggedStop(record.stops, stopOf(episode))
     if (episode.sinceMs === null && !isResumed) record.isStartUnknown = true
     else delete record.isStartUnknown
     this.#ports.save(record, episode.diagnosis.savedLines > 0 && !isResumed ? episode.capture : undefined)
@@ -225,26 +228,16 @@ export class Placement {
     const capture = onsets
       .flatMap((onset) => onset.explain({ codes, nodeIds: head.nodeIds }) ?? [])
       .find((each) => !endedOnsetsMs.includes(each.sinceMs))
-    const startMs = Math.min(sinceMs, facts?.stop?.firstSinceMs ?? Infinity)
+    const startMs = Math.min(sinceMs, firstPolledMs(record))
     const isDatedByEngine = startMs < gap.toMs - LIMITS.aftermathMs
     if (capture !== undefined) {
-      record.past = pastOfFault(capture.sinceMs, startMs, gap)
+      const { sinceMs: onsetMs } = capture
+      record.past = { gap, kind: 'fault', sinceMs: onsetMs, isHarmless: false, mayLoseWrites: false, takeovers: [] }
+      const stop = createStop('failing', onsetMs, { source: 'log', afterMs: onsetMs, beforeMs: startMs })
+      record.stops = withLoggedStop(record.stops, stop)
       delete record.isStartUnknown
     } else if (startMs <= gap.toMs + LIMITS.newsMs && !isDatedByEngine) record.isStartUnknown = true
     else return
     this.#ports.save(record, capture)
   }
 }
-
-/** Its stop of writes counts only if the polls find them stopped. */
-const pastOfFault = (sinceMs: number, noticedAtMs: number, gap: Gap): NonNullable<IncidentRecord['past']> => ({
-  gap,
-  kind: 'fault',
-  sinceMs,
-  writes: 'stopped',
-  stoppedAtMs: sinceMs,
-  resumedAtMs: null,
-  downtime: { atLeastMs: 0, atMostMs: Math.max(0, Math.ceil(noticedAtMs - sinceMs)) },
-  mayLoseWrites: false,
-  takeovers: [],
-})

@@ -3,8 +3,9 @@ import { rootCauseOf } from '#contract/diagnosis'
 import { TIMING } from '../../diagnosis/causes/capture'
 import { symptomsOf } from '../../diagnosis/causes/symptoms'
 import { NEVER_RESPONDED_KEY } from '../incidents/correlation'
-import { isOutage, type IncidentRecord } from '../incidents/incident-record'
+import type { IncidentRecord } from '../incidents/incident-record'
 import { INCIDENT_LIMITS as LIMITS } from '../incidents/limits'
+import { isOutage, loggedStopOf } from '../incidents/write-stops'
 
 /** True if the cluster itself has reported the loss of its store, and no other cause is known. */
 export function blamesStore({ diagnosis, facts }: IncidentRecord): boolean {
@@ -20,9 +21,8 @@ export function coincides(store: IncidentRecord, record: IncidentRecord): boolea
     const areOpen = store.untilMs === null && record.untilMs === null
     return areOpen && isOutage(record) && Math.abs(store.sinceMs - record.sinceMs) <= LIMITS.stackMs
   }
-  const { past } = store
+  const { afterMs = null, untilMs = null } = loggedStopOf(store) ?? {}
   const sinceMs = record.past?.sinceMs ?? record.sinceMs
-  if (!past?.downtime || past.resumedAtMs === null) return false
-  const earliestMs = past.resumedAtMs - past.downtime.atMostMs
-  return sinceMs >= earliestMs - TIMING.slackMs && sinceMs <= past.resumedAtMs + LIMITS.aftermathMs
+  if (afterMs === null || untilMs === null) return false
+  return sinceMs >= afterMs - TIMING.leadMs - TIMING.slackMs && sinceMs <= untilMs + LIMITS.aftermathMs
 }

@@ -1,17 +1,22 @@
-/** Builds the card of an incident from its record. */
+/** Builds the card of an incident from its account, and from what a console has tracked of it. */
 import { INCIDENT_PART_KINDS, type Incident, type IncidentChange, type IncidentCost } from '#contract/incidents'
 import { judgementMessage } from '#contract/judgement-messages'
 import { withoutManagerName, type LocalizedMessage } from '#core/observe'
 import { TIMING } from '../../diagnosis/causes/capture'
-import { incidentMessage, isOutage, type IncidentRecord, type BaseIncidentRecord } from './incident-record'
+import type { Account } from './account'
+import { countsOf, incidentMessage, type IncidentRecord } from './incident-record'
 import { judge } from './judge'
 import { INCIDENT_LIMITS } from './limits'
+import { estimatedMsOf, firstPolledMs, isOutage, outageOf } from './write-stops'
 import { describeLoss } from './writes-on-host'
+
+/** An incident in log files has only an account. */
+type Tracked = Account & Pick<IncidentRecord, 'id'> & Partial<IncidentRecord>
 
 /** The durations of an open incident are rounded to these steps, so that its card does not change constantly. */
 const DURATION_ROUNDING_MS = { below: 120_000, fine: 10_000, coarse: 60_000 } as const
 
-function describeRequests({ requests }: IncidentRecord['cost']): LocalizedMessage | null {
+function describeRequests({ requests = null }: Tracked): LocalizedMessage | null {
   if (requests === null) return null
   const { writesWaited: count, writesFailed: failed } = requests
   return incidentMessage(
@@ -20,20 +25,19 @@ function describeRequests({ requests }: IncidentRecord['cost']): LocalizedMessag
   )
 }
 
-function describeRefusal({ refusal, head }: BaseIncidentRecord): (LocalizedMessage | null)[] {
-  if (refusal === undefined) return []
-  const { sentence, sinceMs, forMs, isWhole } = refusal
-  const key = `incident.refusal.${isWhole ? 'all' : 'some'}` as const
+function describeRefusal(account: Account): (LocalizedMessage | null)[] {
+  const refusals = account.stops.filter(({ why }) => why === 'refused')
+  if (refusals.length === 0) return []
+  const key = `incident.refusal.${refusals.every(({ isPartial }) => isPartial) ? 'some' : 'all'}` as const
   return [
-    head.stopsWrites ? null : sentence,
-    sinceMs === null ? incidentMessage(`${key}.over`, { forMs }) : incidentMessage(key),
+    account.head.stopsWrites ? null : (refusals[0]?.reason ?? null),
+    outageOf(account, 'refused')
+      ? incidentMessage(key)
+      : incidentMessage(`${key}.over`, { forMs: estimatedMsOf(account, 'refused') }),
   ]
 }
 
-export function describeUnobservedTime({
-  blindness: unobserved,
-  wellSinceMs,
-}: BaseIncidentRecord): LocalizedMessage | null {
+export function describeUnobservedTime({ blindness: unobserved, wellSinceMs }: Tracked): LocalizedMessage | null {
   if (unobserved === undefined) return null
   const stepMs =
     wellSinceMs !== null
@@ -50,7 +54,7 @@ export function describeUnobservedTime({
 }
 
 /** An incident that the polls opened after a gap has counted only the console's later pauses. */
-function unseenMsOf({ unseenMs, sinceMs, past, parts }: BaseIncidentRecord): number {
+function unseenMsOf({ unseenMs = 0, sinceMs, past, parts }: Tracked): number {
   if (past === undefined || past.gap.reason === 'unattached' || sinceMs < past.gap.fromMs) return unseenMs
   const { fromMs, toMs } = past.gap
   const countedMs = parts
@@ -60,22 +64,18 @@ function unseenMsOf({ unseenMs, sinceMs, past, parts }: BaseIncidentRecord): num
 }
 
 /** Describes the impact on writes, in chronological order. */
-function describeWrites(record: BaseIncidentRecord): (LocalizedMessage | null)[] {
-  const { cost, outcome, laterOutcomes = [], losses = [] } = record
-  const isLeaderless = cost.leaderlessSinceMs !== null
+function describeWrites(record: Tracked): (LocalizedMessage | null)[] {
+  const { hasNoElections, hasPrimary, outcome, laterOutcomes = [], losses = [] } = record
+  const isLeaderless = outageOf(record, 'no-leader') !== undefined
   return [
-    (!isLeaderless || outcome !== null) && cost.leaderlessMs >= INCIDENT_LIMITS.needMs
+    (!isLeaderless || outcome !== null) && estimatedMsOf(record, 'no-leader') >= INCIDENT_LIMITS.needMs
       ? incidentMessage('incident.outage')
       : null,
     outcome,
     ...laterOutcomes,
     isLeaderless
       ? incidentMessage(
-          cost.hasNoElections
-            ? 'incident.waiting'
-            : cost.hasPrimary
-              ? 'incident.leaderless.primary'
-              : 'incident.leaderless',
+          hasNoElections ? 'incident.waiting' : hasPrimary ? 'incident.leaderless.primary' : 'incident.leaderless',
         )
       : null,
     ...describeRefusal(record),
@@ -83,30 +83,32 @@ function describeWrites(record: BaseIncidentRecord): (LocalizedMessage | null)[]
   ]
 }
 
-function costOf({ cost, refusal }: BaseIncidentRecord): IncidentCost {
-  const copy = { ...cost, requests: cost.requests && { ...cost.requests } }
-  if (refusal?.isWhole !== true) return copy
+function costOf(record: Tracked): IncidentCost {
+  const { stops, hasPrimary, requests = null } = record
+  const isRefused = stops.some(({ why, isPartial }) => why === 'refused' && !isPartial)
+  const why = isRefused ? undefined : 'no-leader'
   return {
-    ...copy,
-    hasNoElections: true,
-    leaderlessMs: cost.leaderlessMs + refusal.forMs,
-    leaderlessSinceMs: cost.leaderlessSinceMs ?? refusal.sinceMs,
+    leaderlessMs: estimatedMsOf(record, why),
+    leaderlessSinceMs: outageOf(record, why)?.sinceMs ?? null,
+    requests: requests && { ...requests },
+    ...((record.hasNoElections ?? isRefused) && { hasNoElections: true }),
+    ...(hasPrimary && { hasPrimary }),
   }
 }
 
-function lostWritesOf({ losses = [] }: BaseIncidentRecord): Pick<Incident, 'lostWrites'> {
+function lostWritesOf({ losses = [] }: Tracked): Pick<Incident, 'lostWrites'> {
   const lostWrites = losses.flatMap(({ finding, onHost, isWipe }) =>
     isWipe ? [] : { ...finding, ...(onHost && { onHost }) },
   )
   return lostWrites.length === 0 ? {} : { lostWrites }
 }
 
-const dependentsByCluster = ({ dependents = [] }: IncidentRecord) =>
+const dependentsByCluster = ({ dependents = [] }: Tracked) =>
   [...new Set(dependents.map(({ kept: record }) => record.clusterId))].map(
     (id) => [id, dependents.filter(({ kept: record }) => record.clusterId === id)] as const,
   )
 
-function describeDependents(owner: IncidentRecord): LocalizedMessage[] {
+function describeDependents(owner: Tracked): LocalizedMessage[] {
   return dependentsByCluster(owner).flatMap(([, all]) => {
     if (all[0]?.host !== undefined) {
       const [{ name: cluster, kept }, records] = [all[0], all.map((each) => each.kept)]
@@ -127,14 +129,14 @@ function describeDependents(owner: IncidentRecord): LocalizedMessage[] {
   })
 }
 
-const causeOf = (record: BaseIncidentRecord): Pick<Incident, 'cause' | 'nodeIds' | 'likelyCause' | 'advice'> => ({
+const causeOf = (record: Tracked): Pick<Incident, 'cause' | 'nodeIds' | 'likelyCause' | 'advice'> => ({
   cause: record.head.cause,
   nodeIds: [...record.head.nodeIds],
   likelyCause: (record.current ?? record.head).likelyCause,
   advice: withoutManagerName((record.current ?? record.head).advice),
 })
 
-function dependentsOf(owner: IncidentRecord): Pick<Incident, 'dependents'> {
+function dependentsOf(owner: Tracked): Pick<Incident, 'dependents'> {
   const entries = dependentsByCluster(owner).map(([clusterId, all]) => {
     const costs = all.map(({ kept: record }) => costOf(record))
     const leaderlessSinceMs = costs.find((each) => each.leaderlessSinceMs !== null)?.leaderlessSinceMs ?? null
@@ -152,18 +154,16 @@ function dependentsOf(owner: IncidentRecord): Pick<Incident, 'dependents'> {
 }
 
 /** A stall is reported only once it has lasted, and its incident begins with it. */
-function startOf(records: readonly BaseIncidentRecord[]): Pick<Incident, 'sinceMs' | 'noticedAtMs'> {
+function startOf(records: readonly Tracked[]): Pick<Incident, 'sinceMs' | 'noticedAtMs'> {
   const noticedAtMs = Math.min(...records.map(({ sinceMs }) => sinceMs))
   const sinceMs = Math.round(
-    Math.min(
-      ...records.map(({ facts, past }) => Math.min(facts?.stop?.firstSinceMs ?? Infinity, past?.sinceMs ?? Infinity)),
-    ),
+    Math.min(...records.map((each) => Math.min(firstPolledMs(each), each.past?.sinceMs ?? Infinity))),
   )
   return noticedAtMs - sinceMs > INCIDENT_LIMITS.newsMs ? { sinceMs, noticedAtMs } : { sinceMs: noticedAtMs }
 }
 
 /** True if the failed members are back, and only have to catch up. */
-const isRecovering = (record: IncidentRecord, { toRepair }: Incident['judgement']): boolean =>
+const isRecovering = (record: Tracked, { toRepair }: Incident['judgement']): boolean =>
   record.untilMs === null &&
   record.recovery?.areBack === true &&
   !isOutage(record) &&
@@ -171,14 +171,14 @@ const isRecovering = (record: IncidentRecord, { toRepair }: Incident['judgement'
   record.facts?.symptoms.some(({ code }) => code === 'two-primaries') !== true
 
 /** Engines and their managers rewrite configuration files as they fail over, which is no reason for the failure. */
-function isPartOfFailover({ kind, atMs, afterMs }: IncidentChange, { past, diagnosis }: IncidentRecord): boolean {
+function isPartOfFailover({ kind, atMs, afterMs }: IncidentChange, { past, diagnosis }: Tracked): boolean {
   if (past === undefined || kind !== 'file-changed' || afterMs !== undefined || atMs <= (past.sinceMs ?? 0))
     return false
   const promotions = [...past.takeovers, ...(diagnosis?.chain ?? []).filter((each) => each.kind === 'promoted')]
   return promotions.some((each) => atMs >= each.atMs - TIMING.slackMs && atMs <= each.atMs + TIMING.togetherMs)
 }
 
-function changesOf(record: IncidentRecord): Pick<Incident, 'changedFirst' | 'omittedChanges' | 'uncompared'> {
+function changesOf(record: Tracked): Pick<Incident, 'changedFirst' | 'omittedChanges' | 'uncompared'> {
   const { changedFirst = [], comparison } = record
   const { listed = [], omitted = 0, uncompared = [] } = comparison ?? {}
   const changes = [...listed, ...changedFirst]
@@ -195,8 +195,8 @@ function changesOf(record: IncidentRecord): Pick<Incident, 'changedFirst' | 'omi
  * A record is mutated in place, so the card gets copies of its mutable fields. The incident stays open as long as any
  * of its dependents does, and until its loss is acknowledged.
  */
-export function toIncidentCard(record: IncidentRecord): Incident {
-  const { id, clusterId, head, faultIds, cost, times, partOf, manager, past, isStartUnknown } = record
+export function toIncidentCard(record: Tracked): Incident {
+  const { id, clusterId, head, faultIds, times, partOf, manager, past, isStartUnknown } = record
   const { whole: judgement, own, dependents } = judge(record)
   const others = record.dependents?.map((each) => each.kept) ?? []
   const all = [record, ...others]
@@ -208,13 +208,13 @@ export function toIncidentCard(record: IncidentRecord): Incident {
   const unseenMs = unseenMsOf(record)
   const what = [
     record.hostFailure ?? null,
-    head.sentence,
+    head.lineIds ? null : head.sentence,
     times > 1
       ? incidentMessage(head.family === 'network' ? 'incident.flaps' : 'incident.repeats', { count: times })
       : null,
     record.isOverdue ? incidentMessage('incident.switchover-overdue') : null,
     ...describeWrites(record),
-    describeRequests(cost),
+    describeRequests(record),
     manager === undefined ? null : { key: 'manager.present', parameters: { manager } },
     describeUnobservedTime(record),
     past ? incidentMessage(past.sinceMs === null ? 'incident.reconstructed.undated' : 'incident.reconstructed') : null,
@@ -249,7 +249,7 @@ export function toIncidentCard(record: IncidentRecord): Incident {
     ...causeOf(record),
     ...(record.facts?.lags && { laggingIds: record.facts.lags.map(({ nodeId }) => nodeId) }),
     faultIds: [...faultIds],
-    alertIds: all.flatMap(({ alertIds }) => alertIds),
+    alertIds: all.flatMap(({ alertIds = [] }) => alertIds),
     what: what.filter((each) => each !== null),
     ...(isRecovering(record, own) && { isRecovering: true }),
     ...(record.diagnosis && { diagnosis: record.diagnosis }),
@@ -257,7 +257,10 @@ export function toIncidentCard(record: IncidentRecord): Incident {
     parts: parts.sort((one, other) => one.atMs - other.atMs),
     isSilenced: all.every(({ isSilenced }) => isSilenced),
     counts: Object.fromEntries(
-      INCIDENT_PART_KINDS.map((kind) => [kind, all.reduce((sum, { counts }) => sum + counts[kind], 0)]),
+      INCIDENT_PART_KINDS.map((kind) => [
+        kind,
+        all.reduce((sum, each) => sum + (each.counts ?? countsOf(each))[kind], 0),
+      ]),
     ) as Incident['counts'],
     ...changesOf(record),
     ...(acknowledgements.length > 0 && { acknowledgements }),

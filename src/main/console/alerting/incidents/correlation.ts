@@ -1,7 +1,9 @@
 /** Assigns symptoms to incidents. What happens during one belongs to it, unless it has another cause. Pure. */
 import { rootCauseOf } from '#contract/diagnosis'
 import { CLIENT_WRITES_FAILING } from '#core/observe'
-import { isOutage, type IncidentRecord, type Family, type IncidentDiagnosis } from './incident-record'
+import type { Family, IncidentDiagnosis } from './account'
+import type { IncidentRecord } from './incident-record'
+import { isOutage } from './write-stops'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { isCause, isFailure, isStanding, NOT_OBSERVED, REPEATED_FAILURE, type Symptom } from './symptoms'
 

@@ -3,10 +3,11 @@
  * are part of the store's incident. Pure.
  */
 import { DEPENDENCY_DOWN, isUnobserved, type TrackedIncident } from './correlation'
-import { isOutage, type IncidentRecord } from './incident-record'
+import type { IncidentRecord } from './incident-record'
 import { hasMemberDown } from './recovery'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { isStanding, stopsWrites, type IncidentSnapshot } from './symptoms'
+import { isOutage, outageOf } from './write-stops'
 
 /** The latest write outage of a cluster, and its incident. */
 interface Outage {
@@ -51,8 +52,7 @@ export class DependencyCorrelator {
         : undefined
     if (record === undefined) return
     const known = this.outages.get(clusterId)
-    const sinceMs =
-      known?.record === record ? known.sinceMs : (record.cost.leaderlessSinceMs ?? record.refusal?.sinceMs ?? atMs)
+    const sinceMs = known?.record === record ? known.sinceMs : (outageOf(record)?.sinceMs ?? atMs)
     this.outages.set(clusterId, { record, sinceMs, seenAtMs: atMs })
   }
 

@@ -44,7 +44,7 @@ function refreshHead({ record, symptoms }: TrackedIncident, isDue: boolean): voi
   if (head.family === 'lie') head.advice = worst.advice
   // In a primary-standby cluster, whether a member can simply be restarted depends on which one is primary now.
   if (
-    record.cost.hasPrimary &&
+    record.hasPrimary &&
     head.family === 'member' &&
     head.advice !== 'advice.check-shared' &&
     record.faultIds.length === 0

@@ -2,7 +2,8 @@
 import { lossBetween, termOfReport, type Failover, type Loss } from '#core/leadership'
 import { knownOr, positionLabel, type GroupObservation } from '#core/observation'
 import { formatBytes, type HealthIssue, type LocalizedMessage } from '#core/observe'
-import { incidentMessage, type IncidentRecord, type RecordedLoss } from './incident-record'
+import type { Account, RecordedLoss } from './account'
+import { incidentMessage } from './incident-record'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { memberName, type IncidentSnapshot } from './symptoms'
 
@@ -105,7 +106,7 @@ function isSameFailover(loss: RecordedLoss, known: RecordedLoss): boolean {
 }
 
 /** Returns what the record already has of the same failover. */
-export const knownLoss = ({ losses }: IncidentRecord, loss: RecordedLoss): RecordedLoss | undefined =>
+export const knownLoss = ({ losses }: Account, loss: RecordedLoss): RecordedLoss | undefined =>
   losses?.find((each) => isSameFailover(loss, each))
 
 /** A poll from before a gap can prove a loss, but not that there was none. */
@@ -119,7 +120,7 @@ function supersedes(loss: RecordedLoss, known: RecordedLoss, growth: number): bo
  * A finding only grows, by more than the factor `growth`. What else is known of the failover stays: its former
  * primary, its alert, and what its files hold. Returns the loss as the record has it.
  */
-export function mergeLoss(record: IncidentRecord, loss: RecordedLoss, growth = 1): RecordedLoss {
+export function mergeLoss(record: Account, loss: RecordedLoss, growth = 1): RecordedLoss {
   const known = knownLoss(record, loss)
   if (known === undefined) record.losses = [...(record.losses ?? []), loss].slice(0, LIMITS.lossesMax)
   else if (supersedes(loss, known, growth)) {

@@ -2,7 +2,8 @@
 import { rootCauseOf } from '#contract/diagnosis'
 import { isDown, type ExpectedMember } from '#core/observation'
 import { createLocator, type LocalizedMessage, type TopologyNode } from '#core/observe'
-import { incidentMessage, isOutage, type BaseIncidentRecord, type IncidentRecord } from './incident-record'
+import { incidentMessage, type BaseIncidentRecord, type IncidentRecord } from './incident-record'
+import { isOutage } from './write-stops'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { foretoldCause } from './merging'
 import { isStanding, type IncidentSnapshot } from './symptoms'
@@ -21,11 +22,11 @@ interface Resident {
 const HOST_RULE = /^host-(?!away)/
 const HOST_CAUSES = ['disk-full', 'slow-disk', 'out-of-memory', 'rebooted']
 
-export const diagnosedHostCauseOf = ({ diagnosis }: BaseIncidentRecord): string | undefined =>
+export const diagnosedHostCauseOf = ({ diagnosis }: Account): string | undefined =>
   HOST_CAUSES.find((kind) => kind === rootCauseOf(diagnosis)?.kind)
 
 /** Returns the incident's cause if that is its host's own, and thus the same in each cluster there. */
-export function hostCauseOf(record: BaseIncidentRecord): string | undefined {
+export function hostCauseOf(record: Account): string | undefined {
   const { head } = record
   return HOST_RULE.test(head.cause) ? (foretoldCause(head) ?? head.cause) : diagnosedHostCauseOf(record)
 }

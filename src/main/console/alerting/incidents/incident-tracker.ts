@@ -28,6 +28,7 @@ import {
   isUnobserved,
   type TrackedIncident,
 } from './correlation'
+import type { RecordedLoss } from './account'
 import {
   addOutcome,
   addAcknowledgement,
@@ -36,9 +37,7 @@ import {
   addUnique,
   incidentMessage,
   type IncidentRecord,
-  type RecordedLoss,
 } from './incident-record'
-import { DowntimeTracker } from './downtime'
 import { refreshDiagnosis } from './diagnosis'
 import { countOccurrences, reviseHead } from './head'
 import { hasLimitedSight, isStopOutOfSight } from './lost-sight'
@@ -58,14 +57,9 @@ import {
   wasLossPolled,
 } from './failovers'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
-import { describeOutcome, LeaderTermTracker, countWritableGroups } from './leader-terms'
-import {
-  endOutage,
-  endLeaderlessPeriod,
-  recordUnobservedTime,
-  recordWriteRefusal,
-  restoreUnobservedTime,
-} from './outages'
+import { describeOutcome, LeaderTermTracker, countWritableGroups, type LeaderlessPeriod } from './leader-terms'
+import { beginOutage, endOutage, recordRefusal, StopTracker } from './stop-tracker'
+import { recordUnobservedTime, restoreUnobservedTime } from './unobserved-time'
 import {
   findOutageSymptom,
   memberName,
@@ -81,6 +75,7 @@ import {
   type Symptom,
 } from './symptoms'
 import { wasPlanned } from './withdrawal'
+import { estimatedMsOf, outageOf } from './write-stops'
 
 const PART_KIND_BY_EVENT: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = {
   'node-down': 'member',
@@ -113,7 +108,7 @@ export class IncidentTracker {
   private readonly precursors = new Precursors()
   private readonly clusterId: string
   private readonly leaderTerms = new LeaderTermTracker()
-  private readonly downtime = new DowntimeTracker()
+  private readonly stops = new StopTracker()
   private readonly recoveries = new RecoveryTracker()
   /** The incident of the last leaderless period that ended with another leader. */
   private takeover: { readonly record: IncidentRecord; readonly atMs: number } | null = null
@@ -134,7 +129,7 @@ export class IncidentTracker {
   constructor(clusterId: string, open: readonly IncidentRecord[] = [], seenUntilMs: number | null = null) {
     this.clusterId = clusterId
     this.incidents = open.map((record) => ({ record, symptoms: [] }))
-    this.downtime.resume(open)
+    this.stops.resume(open)
     this.isResumed = open.length > 0
     this.lastStepMs = this.isResumed ? Math.max(seenUntilMs ?? 0, ...open.map(({ causeAtMs }) => causeAtMs)) : null
     for (const record of open) restoreUnobservedTime(record, this.lastStepMs ?? 0)
@@ -152,10 +147,8 @@ export class IncidentTracker {
   recordLoadSample({ waited, writesWaited, writesFailed, errors, unknownOutcomes }: LoadSample): void {
     const open = this.open().filter((each) => disruptsQuorum(each) || each.record.head.family === 'disk')
     const newest = open.findLast(({ record }) => !record.isDraft)
-    for (const {
-      record: { cost },
-    } of open.filter((each) => each === newest || each.record.isDraft)) {
-      const sum = (cost.requests ??= { waited: 0, failed: 0, writesWaited: 0, writesFailed: 0 })
+    for (const { record } of open.filter((each) => each === newest || each.record.isDraft)) {
+      const sum = (record.requests ??= { waited: 0, failed: 0, writesWaited: 0, writesFailed: 0 })
       sum.waited += waited
       sum.failed += errors + unknownOutcomes
       sum.writesWaited += writesWaited
@@ -164,7 +157,7 @@ export class IncidentTracker {
   }
 
   onSkipped(round: Pick<IncidentSnapshot, 'moment' | 'derivation'>): void {
-    this.downtime.onSkipped(round)
+    this.stops.onSkipped(round)
   }
 
   step(snapshot: IncidentSnapshot): void {
@@ -198,11 +191,7 @@ export class IncidentTracker {
     for (const incident of this.open()) this.updateLifecycle(incident, snapshot, previousMs)
     mergeIncidents(this.incidents, atMs)
     this.precursors.step(this.open(), snapshot)
-    this.downtime.step(
-      this.incidents.map(({ record }) => record),
-      snapshot,
-      previousMs === null,
-    )
+    this.stops.step(this.incidents, snapshot, previousMs === null)
     if (isPlanned || snapshot.isHandingOver) claimPlannedTerms(snapshot, previousMs ?? atMs)
     for (const { record } of this.open()) completeFailover(record, snapshot)
     const failovers = failoversIn(snapshot.leadership.terms())
@@ -326,16 +315,18 @@ export class IncidentTracker {
     const { atMs } = snapshot.derivation
     const symptom = this.leaderTerms.step(snapshot, isPlanned)
     const { leaderlessPeriod: leaderless } = this.leaderTerms
-    if (snapshot.derivation.state === 'unknown') for (const { record } of this.open()) endLeaderlessPeriod(record, atMs)
+    if (snapshot.derivation.state === 'unknown')
+      for (const { record } of this.open()) endOutage(record, atMs, 'no-leader')
     if (symptom === null || leaderless === null) return
     const incident = this.assignSymptom(symptom, snapshot)
     if (incident === undefined) return this.leaderTerms.reset()
     const { record } = incident
-    for (const other of this.incidents) other.record.cost.leaderlessSinceMs = null
+    // The period counts in one incident only.
+    for (const other of this.incidents) if (other !== incident) endOutage(other.record, -Infinity, 'no-leader')
     // The exact time of a lab fault is known. Use it, unless the next leader was seen before that time.
     const hasDirectCause =
       record.outcome === null &&
-      record.cost.leaderlessMs === 0 &&
+      estimatedMsOf(record, 'no-leader') === 0 &&
       !leaderless.isPartlySeen &&
       record.faultIds.length > 0 &&
       involvesMembers(incident, [leaderless.from?.leaderId ?? '']) &&
@@ -345,10 +336,9 @@ export class IncidentTracker {
         ? Math.min(record.struckAtMs, leaderless.sinceMs)
         : leaderless.missedSinceMs
     if (snapshot.switchover === 'overdue') record.isOverdue = true
-    if (leaderless.filled === null) return void (record.cost.leaderlessSinceMs = sinceMs)
+    if (leaderless.filled === null) return void (beginOutage(record, 'no-leader', sinceMs).sinceMs = sinceMs)
     if (addUnique(record.keys, `${symptom.key}:filled`)) {
-      record.cost.leaderlessSinceMs = sinceMs
-      endLeaderlessPeriod(record, leaderless.filled.atMs)
+      recordFilledVacancy(record, leaderless, sinceMs)
       const [{ by }, afterMs] = [
         leaderless.filled,
         leaderless.isPartlySeen ? 0 : Math.round(leaderless.countedMs + leaderless.filled.atMs - sinceMs),
@@ -509,14 +499,14 @@ export class IncidentTracker {
       record.isDraft =
         (record.times < LIMITS.flapsSure || record.head.family !== 'network') &&
         !symptoms.some((symptom) => symptom.isConfirmed && (symptom.isPresent || !symptom.alert))
-    if (stallsWithoutElection(snapshot)) record.cost.hasNoElections = true
-    if (snapshot.derivation.rule === 'primary') record.cost.hasPrimary = true
-    if (record.cost.hasPrimary) record.manager = managerOf(snapshot.moment.observations)?.name
+    if (stallsWithoutElection(snapshot)) record.hasNoElections = true
+    if (snapshot.derivation.rule === 'primary') record.hasPrimary = true
+    if (record.hasPrimary) record.manager = managerOf(snapshot.moment.observations)?.name
     if (isStopped(snapshot)) record.recovery = undefined
     else this.recoveries.step(incident, snapshot)
     refreshDiagnosis(incident, Math.floor(atMs / LIMITS.refreshMs) !== Math.floor((previousMs ?? 0) / LIMITS.refreshMs))
     recordStoppedGroups(incident, snapshot)
-    recordWriteRefusal(incident, snapshot, this.leaderTerms.leaderlessPeriod?.filled === null)
+    recordRefusal(incident, snapshot, this.leaderTerms.leaderlessPeriod?.filled === null)
     recordUnobservedTime(incident, snapshot, previousMs)
     const present = symptoms.filter(({ isPresent }) => isPresent)
     if (hasLimitedSight(snapshot)) this.sightedAtMs = atMs
@@ -565,6 +555,19 @@ export class IncidentTracker {
     if (newest !== undefined && (!hasNoMargin || !ongoing.some(({ record }) => record.needsYou)))
       newest.record.needsYou = true
   }
+}
+
+/** A failover may fall between two polls. An election that changes nothing, and takes no time, is no stop. */
+function recordFilledVacancy(
+  record: IncidentRecord,
+  { filled, formerLeaderId }: LeaderlessPeriod,
+  sinceMs: number,
+): void {
+  const wasSeen = outageOf(record, 'no-leader') !== undefined
+  const isFailover = formerLeaderId !== null && filled?.by.leaderId !== formerLeaderId
+  if (filled === null || !(wasSeen || isFailover || filled.atMs > sinceMs)) return
+  beginOutage(record, 'no-leader', sinceMs, { acceptedAtMs: filled.atMs }).sinceMs = sinceMs
+  endOutage(record, filled.atMs, 'no-leader')
 }
 
 /** Marks the promotions since `sinceMs` as those of the operation in progress. */

@@ -1,5 +1,4 @@
 /** The incidents of all clusters: a tracker for each, the contract handlers, persistence and notifications. */
-import * as v from 'valibot'
 import type { InputOf } from '#contract/define'
 import {
   affectedClusterIds,
@@ -25,24 +24,18 @@ import type { TrackedIncident } from './correlation'
 import { IncidentTracker } from './incident-tracker'
 import { cachedCardOf, cardOf, type CachedCard } from './card-cache'
 import { issueOfLoss, needsSettling } from './failovers'
-import {
-  addAcknowledgement,
-  addPart,
-  addUnique,
-  incidentRecordSchema,
-  isOutage,
-  type IncidentRecord,
-  type RecordedLoss,
-} from './incident-record'
+import type { RecordedLoss } from './account'
+import { addAcknowledgement, addPart, addUnique, type IncidentRecord } from './incident-record'
 import { ClusterContexts } from './judge/contexts'
 import { actionOf, gatherFacts } from './judge/gather'
 import { notePaging } from './judge/paging'
 import { INCIDENT_LIMITS } from './limits'
-import { asSeenBy } from './lost-sight'
 import { accountFor } from './paged-apart'
 import { isCause, stopsWrites, type IncidentSnapshot } from './symptoms'
 import { DependencyCorrelator } from './dependency-correlator'
 import { HostCorrelator } from './host-correlator'
+import { upgradeIncident } from './upgrade'
+import { isOutage, outageOf } from './write-stops'
 import { mergeWrites } from './writes-on-host'
 
 type Query = InputOf<(typeof incidentsContract)['incidents.list']>
@@ -86,7 +79,7 @@ const UNCHECKED = '?'
 
 /** Skips corrupt rows. */
 const parseRecords = (rows: readonly unknown[] = []): IncidentRecord[] =>
-  rows.filter((row) => v.is(incidentRecordSchema, row))
+  rows.flatMap((row) => upgradeIncident(row) ?? [])
 
 /** For a record whose parent was deleted with the history of its coordination store. */
 const withoutParent = ({ partOf: _partOf, ...record }: IncidentRecord): IncidentRecord => record
@@ -354,7 +347,7 @@ export class Incidents {
       snapshot,
       open.some(({ record }) => !record.isDraft || record.head.family === 'member'),
     )
-    for (const each of open) each.record.facts = gatherFacts(each, asSeenBy(each.record, snapshot), context)
+    for (const each of open) each.record.facts = gatherFacts(each, snapshot, context)
     this.hosts.step(snapshot)
     this.dependencies.step(snapshot, tracker.incidents)
     for (const id of [clusterId, ...this.dependencies.dependentsOf(clusterId)])
@@ -604,7 +597,7 @@ export class Incidents {
     // A user who was notified that writes continue must be notified when they stop.
     const hasWorsened =
       record.hasReassured &&
-      (derivation.atMs - (record.cost.leaderlessSinceMs ?? Infinity) >= INCIDENT_LIMITS.aftermathMs ||
+      (derivation.atMs - (outageOf(record, 'no-leader')?.sinceMs ?? Infinity) >= INCIDENT_LIMITS.aftermathMs ||
         symptoms.some((symptom) => symptom.stopsWrites && stopsWrites(symptom)))
     const hasEscalated = notePaging(tracked, derivation.atMs)
     const shouldNotify =
@@ -639,7 +632,7 @@ export class Incidents {
       record.hasReassured,
       record.keys.length,
       record.untilMs,
-      record.stop,
+      outageOf(record)?.provenMs,
     ])
     if (text === this.lastPublished.get(record)) return
     this.lastPublished.set(record, text)

@@ -15,6 +15,7 @@ import { broker, BROKERS, queueReport } from '#core/observe/groups.fixture'
 import { createSnapshots, TrackerWithHistory } from './snapshots.fixture'
 import { toIncidentCard } from './card'
 import { describeOutcome, LeaderTermTracker } from './leader-terms'
+import { estimatedMsOf } from './write-stops'
 
 const UNTOLD = unknown('not-reported')
 const epoch = (value: bigint): Epoch => ({ kind: 'redis-epoch', value })
@@ -221,6 +222,6 @@ test.each([
         pollIntervalMs: 1_000,
       })
     }
-    expect(book.incidents.map(({ record }) => record.cost.leaderlessMs)).toEqual([leaderlessMs])
+    expect(book.incidents.map(({ record }) => estimatedMsOf(record, 'no-leader'))).toEqual([leaderlessMs])
   },
 )

@@ -66,6 +66,7 @@ export const INCIDENT_LIMITS = {
   partsMax: 32,
   linkPartsMax: 6,
   laterOutcomesMax: 3,
+  stopsMax: 32,
   lossesMax: 16,
   dependentsMax: 50,
   keysMax: 1_000,

@@ -2,7 +2,9 @@
 import { rootCauseOf } from '#contract/diagnosis'
 import { INCIDENT_PART_KINDS, NOTE_LIMITS } from '#contract/incidents'
 import { hasFailed, involvesMembers, isUnobserved, type TrackedIncident } from './correlation'
-import { addAcknowledgement, addUnique, isOutage, type IncidentDiagnosis, type IncidentRecord } from './incident-record'
+import type { IncidentDiagnosis } from './account'
+import { addAcknowledgement, addUnique, type IncidentRecord } from './incident-record'
+import { isOutage } from './write-stops'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { isStanding, type Symptom } from './symptoms'
 
@@ -50,7 +52,9 @@ function lacksOwnCause(later: IncidentRecord, earlier: IncidentRecord, atMs: num
 }
 
 const affectsWrites = (record: IncidentRecord): boolean =>
-  isOutage(record) || (record.outcome ?? record.refusal ?? record.losses) !== undefined
+  isOutage(record) ||
+  record.stops.some(({ why }) => why === 'refused') ||
+  (record.outcome ?? record.losses) !== undefined
 
 /** Ends `part`, whose id then resolves to `whole`. One that is part of its host's incident stays that. */
 function merge(part: TrackedIncident, whole: TrackedIncident, atMs: number): void {

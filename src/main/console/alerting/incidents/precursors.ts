@@ -3,6 +3,7 @@ import { hasFailed, involvesMembers, type TrackedIncident } from './correlation'
 import type { IncidentRecord } from './incident-record'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import type { IncidentSnapshot } from './symptoms'
+import { outageOf } from './write-stops'
 
 export class Precursors {
   /** The earliest sign of each failure. A hang or a stall is noticed long after it. */
@@ -27,7 +28,7 @@ export class Precursors {
     const involved = moment.observations.filter(({ nodeId }) => involvesMembers(incident, [nodeId]))
     const onsetMs = Math.min(
       this.#onsetMs.get(record) ?? record.sinceMs,
-      record.cost.leaderlessSinceMs ?? Infinity,
+      outageOf(record, 'no-leader')?.sinceMs ?? Infinity,
       ...involved.map(({ nodeId }) => this.#respondedAtMs.get(nodeId) ?? Infinity),
       ...involved.flatMap(({ progress }) => progress?.findings?.map(({ sinceMs }) => sinceMs) ?? []),
     )

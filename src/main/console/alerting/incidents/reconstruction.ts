@@ -1,22 +1,16 @@
 /** Turns an episode of unobserved time into an incident, or adds it to one that the polls have opened. Pure. */
-import type { Gap, Incident, IncidentPart } from '#contract/incidents'
+import type { Gap, IncidentPart } from '#contract/incidents'
 import { termOfReport } from '#core/leadership'
 import { leaderOf, type LocalizedMessage } from '#core/observe'
 import { formatNames } from '#core/observe/message-builders'
-import type { Episode, PastFailover } from '../../diagnosis/past/episodes'
+import { RECONNECT_MS, type Episode, type PastFailover } from '../../diagnosis/past/episodes'
 import { groupOf } from '../../diagnosis/past/evidence'
-import { toIncidentCard } from './card'
+import { createAccount, type Account, type IncidentDiagnosis, type RecordedLoss, type WriteStop } from './account'
 import { mergeLoss, recordOfLoss } from './failovers'
-import {
-  addPart,
-  createDraftRecord,
-  incidentMessage,
-  type IncidentDiagnosis,
-  type IncidentRecord,
-  type RecordedLoss,
-} from './incident-record'
+import { incidentMessage, recordOfAccount, type IncidentRecord } from './incident-record'
 import { countWritableGroups } from './leader-terms'
 import { memberName, type IncidentSnapshot } from './symptoms'
+import { createStop, withLoggedStop } from './write-stops'
 
 export const takeoverMessage = ({ to, promotedBy }: PastFailover): LocalizedMessage =>
   promotedBy === undefined
@@ -39,17 +33,15 @@ function partsOfEnd({ from, before, end }: PastFailover): IncidentPart[] {
 }
 
 /** Replaces the entries of an earlier reading of the same gap. */
-function addEnds(record: IncidentRecord, { failovers, period }: Episode): void {
+function addEnds(record: Account & Partial<Pick<IncidentRecord, 'counts'>>, { failovers, period }: Episode): void {
   const added = failovers.flatMap(partsOfEnd)
   const isReplaced = ({ atMs, sentence: { key, parameters } }: IncidentPart): boolean =>
     key.startsWith('incident.former.') &&
     failovers.some(({ from }) => from?.name === parameters['name']) &&
     (atMs > period.fromMs || added.some((each) => each.atMs === atMs))
-  const kept = record.parts.filter((each) => !isReplaced(each))
-  record.counts.member -= record.parts.length - kept.length
-  record.parts = kept
-  for (const part of added) addPart(record, part)
-  record.parts.sort((one, other) => one.atMs - other.atMs)
+  const parts = [...record.parts.filter((each) => !isReplaced(each)), ...added]
+  if (record.counts) record.counts.member += parts.length - record.parts.length
+  record.parts = parts.sort((one, other) => one.atMs - other.atMs)
 }
 
 function lossOf({ from, to, atMs, before, after, discarded }: PastFailover): RecordedLoss {
@@ -74,15 +66,14 @@ const lossOfWipe = ({ nodeId, name }: NonNullable<Episode['wipedBy']>, atMs: num
   isWipe: true,
 })
 
-function addLoss(record: IncidentRecord, loss: RecordedLoss, mayAlert: boolean): void {
+function addLoss(record: Account, loss: RecordedLoss, mayAlert: boolean): void {
   const merged = mergeLoss(record, loss)
   if (!mayAlert && merged === loss) merged.alertId = null
   // This server has become the active one since.
   if (mayAlert && merged.isReconstructed && merged.alertId === null) delete merged.alertId
 }
 
-/** Adding an episode again, with better evidence, replaces what it added before. */
-export function addFailovers(record: IncidentRecord, episode: Episode, mayAlert: boolean): void {
+export function addFailovers(record: Account, episode: Episode, mayAlert: boolean): void {
   const { failovers, mayLoseWrites, wipedBy, untilMs, period } = episode
   if (wipedBy) addLoss(record, lossOfWipe(wipedBy, untilMs ?? period.toMs), mayAlert)
   const last = failovers.at(-1)
@@ -117,21 +108,27 @@ export function completeFailover(record: IncidentRecord, snapshot: IncidentSnaps
   if (past?.mayLoseWrites) addLoss(record, lossOf({ from, to, atMs, before: undefined, after, discarded: null }), true)
 }
 
-export function pastOf(episode: Episode, gap: Gap): NonNullable<IncidentRecord['past']> {
-  const { kind, sinceMs, writes, stoppedAtMs, resumedAtMs, downtime, mayLoseWrites, failovers, lostLeader } = episode
+export function pastOf(episode: Episode, gap: Gap): NonNullable<Account['past']> {
+  const { kind, sinceMs, members, writes, mayLoseWrites, failovers, lostLeader } = episode
   const takeovers = failovers.map((each) => ({ atMs: each.atMs, sentence: takeoverMessage(each) }))
+  const isHarmless = writes === 'unaffected'
   return {
     gap,
     kind,
     sinceMs,
-    writes,
-    stoppedAtMs,
-    resumedAtMs,
-    downtime,
+    members: [...members],
+    isHarmless,
     mayLoseWrites,
     takeovers,
     ...(lostLeader && { lostLeader }),
   }
+}
+
+export function stopOf({ writes, stoppedAtMs, resumedAtMs, downtime, period }: Episode): WriteStop | null {
+  if (writes !== 'stopped' && writes !== 'resumed') return null
+  const beforeMs = (resumedAtMs ?? period.toMs) + RECONNECT_MS
+  const bounds = downtime && { afterMs: beforeMs - downtime.atMostMs, beforeMs, provenMs: downtime.atLeastMs }
+  return createStop('no-leader', stoppedAtMs, { source: 'log', untilMs: resumedAtMs, ...bounds })
 }
 
 function headOf({ kind, members, capture: { codes, nodeIds } }: Episode): IncidentDiagnosis {
@@ -145,39 +142,34 @@ function headOf({ kind, members, capture: { codes, nodeIds } }: Episode): Incide
   return { ...common, family: 'effect', cause: 'stepped-down', sentence }
 }
 
-/** Returns the record of an ended incident. `known` is the one that an earlier attempt has made of the same episode. */
-export function recordOfEpisode(episode: Episode, gap: Gap, mayAlert: boolean, known?: IncidentRecord): IncidentRecord {
-  const { kind, members, failovers, capture, diagnosis } = episode
+/** Adding an episode again, with better evidence, replaces what it added before. The account ends with the evidence. */
+function addEpisode(account: Account, episode: Episode, gap: Gap, mayAlert: boolean): void {
   const sinceMs = Math.round(episode.sinceMs ?? gap.fromMs)
-  const head = headOf(episode)
-  // The tracker counts from 1, so no id is taken twice.
-  const id = `${capture.clusterId}-${sinceMs.toString(36)}-0`
-  const record = known ?? createDraftRecord(id, capture.clusterId, sinceMs, head)
-  // In place, since an open incident may refer to the record as its parent.
-  Object.assign(record, {
+  Object.assign(account, {
     sinceMs,
     untilMs: Math.max(sinceMs, Math.round(episode.untilMs ?? gap.toMs)),
-    isDraft: false,
-    head,
-    diagnosis,
+    head: headOf(episode),
+    diagnosis: episode.diagnosis,
     past: pastOf(episode, gap),
-    facts: {
-      members: members.map((each) => ({ ...each, state: null, mayRun: false })),
-      symptoms: [],
-      severity: kind === 'switchover' ? 'info' : 'warning',
-      hasLostData: false,
-      writes: 'unknown',
-      hasLeader: episode.writes !== 'stopped',
-      verbs: [],
-      lacksHostAccess: false,
-    },
-  } satisfies Partial<IncidentRecord>)
-  if (failovers.some(({ after }) => after?.rule === 'primary')) record.cost.hasPrimary = true
-  addFailovers(record, episode, mayAlert)
-  for (const loss of episode.untilMs === null ? [] : (record.losses ?? [])) loss.formerPrimary = 'rejoined'
-  return record
+    stops: withLoggedStop(account.stops, stopOf(episode)),
+  } satisfies Partial<Account>)
+  if (episode.failovers.some(({ after }) => after?.rule === 'primary')) account.hasPrimary = true
+  addFailovers(account, episode, mayAlert)
+  for (const loss of episode.untilMs === null ? [] : (account.losses ?? [])) loss.formerPrimary = 'rejoined'
 }
 
-/** For evidence alone, such as log files. The incident ends with the evidence, and claims nothing of the present. */
-export const incidentOfEpisode = (episode: Episode): Incident =>
-  toIncidentCard(recordOfEpisode(episode, { ...episode.period, reason: 'unattached' }, false))
+export function accountOfEpisode(episode: Episode, source: 'gap' | 'files', gap: Gap, mayAlert = false): Account {
+  const account = createAccount(episode.capture.clusterId, source, gap.fromMs, headOf(episode))
+  addEpisode(account, episode, gap, mayAlert)
+  return account
+}
+
+/** No id is taken twice, since the tracker counts from 1. */
+export const idOfUnpolled = ({ clusterId, sinceMs }: Account): string => `${clusterId}-${sinceMs.toString(36)}-0`
+
+/** `known` is the record that an earlier attempt has made of the same episode. An open incident may refer to it. */
+export function recordOfEpisode(episode: Episode, gap: Gap, mayAlert: boolean, known?: IncidentRecord): IncidentRecord {
+  if (known) addEpisode(known, episode, gap, mayAlert)
+  const account = known ?? accountOfEpisode(episode, 'gap', gap, mayAlert)
+  return known ?? recordOfAccount(idOfUnpolled(account), account)
+}

@@ -1,7 +1,8 @@
 /** Keeps a failure and its recovery in one incident, until the failed members have caught up. Pure. */
 import { CatchUp } from '#core/observe'
 import type { TrackedIncident } from './correlation'
-import { isOutage, type IncidentRecord } from './incident-record'
+import type { IncidentRecord } from './incident-record'
+import { isOutage } from './write-stops'
 import { INCIDENT_LIMITS } from './limits'
 import { findOutageSymptom, type IncidentSnapshot } from './symptoms'
 

@@ -2,7 +2,7 @@
 import { judgementMessage } from '#contract/judgement-messages'
 import type { Restart } from '#core/leadership'
 import { formatNames } from '#core/observe/message-builders'
-import type { RecordedLoss } from './incident-record'
+import type { RecordedLoss } from './account'
 
 export function lossOfRestart(restart: Restart, subject: string): RecordedLoss {
   const { atMs, groupId, memberId, abandoned = [] } = restart

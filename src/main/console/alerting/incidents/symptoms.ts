@@ -6,6 +6,7 @@ import { textOf } from '#core/base'
 import type { Claim, Restart, Term } from '#core/leadership'
 import { FINDING_CODES, type ClusterMoment } from '#core/observation'
 import {
+  ownWritesOf,
   sharedRule,
   type ClusterDerivation,
   type ClusterEvent,
@@ -14,7 +15,8 @@ import {
   type LocalizedMessage,
 } from '#core/observe'
 import { engineRuleAdvising, traitsOf } from '#console/engines/rule-records'
-import { FAMILIES, incidentMessage, type Family, type IncidentDiagnosis } from './incident-record'
+import { FAMILIES, type Family, type IncidentDiagnosis } from './account'
+import { incidentMessage } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
 
 /** The state of a cluster at one moment, as input to incident tracking. */
@@ -393,4 +395,15 @@ export function extendDiagnosis(
         : incidentMessage('incident.silent-place', { ...parameters, place }),
     advice: 'advice.check-shared',
   }
+}
+
+/** True for a present symptom that says more than that a member is down. */
+export const isTelling = ({ isPresent, isConfirmed, alert }: Symptom): boolean =>
+  isPresent && alert?.code !== 'node-failed' && (isConfirmed || alert?.severity === 'critical')
+
+/** True if the symptom keeps any client from writing. */
+export function refusesWrites({ key, cause, alert }: Symptom, derivation: IncidentSnapshot['derivation']): boolean {
+  const issue = derivation.issues.find((each) => each.key === key)
+  const isOutage = ['quorum-lost', 'no-leader'].includes(alert?.code ?? cause) && ownWritesOf(derivation) !== 'accepted'
+  return issue?.stopsWrites ?? issue?.stopsSomeWrites ?? (isOutage || issue?.clientsFailSinceMs !== undefined)
 }

@@ -2,7 +2,8 @@
 import type { WritesOnHost } from '#contract/lost-writes'
 import { formatBytes, type LocalizedMessage } from '#core/observe'
 import { hasLostWrites, wasLossPolled } from './failovers'
-import { incidentMessage, type RecordedLoss } from './incident-record'
+import type { RecordedLoss } from './account'
+import { incidentMessage } from './incident-record'
 
 /** A saved copy stays. Writes that were counted, and are no longer there, are erased. */
 export function mergeWrites(known: WritesOnHost | undefined, found: WritesOnHost): WritesOnHost {

@@ -28,7 +28,7 @@ const { slackMs, leadMs, togetherMs, faultMs } = TIMING
 /** The newest are kept. */
 const EPISODES_MAX = 20
 /** The time that clients are given to find a new leader. */
-const RECONNECT_MS = 5_000
+export const RECONNECT_MS = 5_000
 
 type Named = Pick<Witness, 'nodeId' | 'name'>
 

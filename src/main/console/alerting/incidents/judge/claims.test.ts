@@ -2,7 +2,8 @@ import { expect, test } from 'vitest'
 import { visibleJudgement } from '#contract/judgement-clusters'
 import { incidentFields } from '#contract/judgement-fields'
 import { judge } from '.'
-import { diagnosed, failedOver, headOf, member, recordOf, SINCE_MS, STOPPED, symptom } from './records.fixture'
+import { createStop } from '../write-stops'
+import { diagnosed, failedOver, headOf, member, recordOf, SINCE_MS, STOPPED, symptom, vacancy } from './records.fixture'
 
 const keysOf = (proofs: readonly { sentence: { key: string } }[] = []) => proofs.map(({ sentence }) => sentence.key)
 const repairOf = (...given: Parameters<typeof recordOf>) =>
@@ -10,10 +11,12 @@ const repairOf = (...given: Parameters<typeof recordOf>) =>
 
 test('each claim of a failover has the observations or lines that prove it', () => {
   const absent = { atMs: SINCE_MS, sentence: { key: 'diagnosis.seen.absent', parameters: { name: 'pg2' } } }
-  const record = recordOf(
-    { ...failedOver('on-disk'), ...diagnosed('killed', { lineIds: ['a'], observations: [absent] }) },
-    { stop: { ...STOPPED.stop, untilMs: SINCE_MS + 31_000 } },
-  )
+  const stops = [{ ...vacancy(), source: 'poll', acceptedAtMs: SINCE_MS + 31_000 }]
+  const record = recordOf({
+    ...failedOver('on-disk'),
+    ...diagnosed('killed', { lineIds: ['a'], observations: [absent] }),
+    stops,
+  })
   const { proofs } = judge(record).whole
   expect(proofs?.cause).toMatchObject([{ lineIds: ['a'] }, absent])
   expect(proofs?.writes.map(({ atMs }) => atMs)).toEqual([SINCE_MS, SINCE_MS + 31_000])
@@ -44,14 +47,15 @@ test('downtime that no poll or log has dated is unknown', () => {
     gap: { fromMs: 0, toMs: SINCE_MS, reason: 'closed' as const },
     kind: 'outage',
     sinceMs: null,
-    writes: 'resumed' as const,
-    stoppedAtMs: null,
-    resumedAtMs: null,
-    downtime: { atLeastMs: 5_000, atMostMs: 9_000 },
+    isHarmless: false,
     mayLoseWrites: false,
     takeovers: [],
   }
-  expect(judge(recordOf({ past })).whole.writes).toMatchObject({ state: 'unknown', downtime: null })
+  const stops = [createStop('no-leader', null, { source: 'log', afterMs: 0, beforeMs: 9_000, provenMs: 5_000 })]
+  expect(judge(recordOf({ past, stops }, { writes: 'unknown' })).whole.writes).toMatchObject({
+    state: 'unknown',
+    downtime: null,
+  })
 })
 
 test('nothing is left to repair only where polls have shown no fault', () => {

@@ -3,8 +3,7 @@ import type { CauseLink } from '#contract/diagnosis'
 import type { PendingRepair, Proof } from '#contract/judgement'
 import { judgementMessage, type JudgementKey } from '#contract/judgement-messages'
 import type { LocalizedMessage } from '#core/observe'
-import { causeByKind } from '#core/observe/causes'
-import type { BaseIncidentRecord } from '../incident-record'
+import type { Account } from '../account'
 import { describeLoss } from '../writes-on-host'
 
 const PROOFS_MAX = 6
@@ -26,7 +25,7 @@ export class Claim<Value> {
 }
 
 export const proof = (
-  { clusterId }: Pick<BaseIncidentRecord, 'clusterId'>,
+  { clusterId }: Pick<Account, 'clusterId'>,
   atMs: number | null,
   sentence: LocalizedMessage | JudgementKey,
   lineIds: readonly string[] = [],
@@ -46,72 +45,36 @@ export function proofsOfLink(link: CauseLink): Proof[] {
   ]
 }
 
-/** False if no poll has seen the incident. */
-const wasPolled = ({ past, keys }: BaseIncidentRecord): boolean => past === undefined || keys.length > 0
-
-const lastPart = (record: BaseIncidentRecord, matches: (part: BaseIncidentRecord['parts'][number]) => boolean) =>
+const lastPart = (record: Account, matches: (part: Account['parts'][number]) => boolean) =>
   record.parts
     .filter(matches)
     .slice(-1)
     .map(({ atMs, sentence }) => proof(record, atMs, sentence))
 
 /** The alerts of such an incident name the store, which its reader may not be allowed to see. */
-const isAboutStore = ({ head }: BaseIncidentRecord): boolean => head.cause === 'dependency-down'
+const isAboutStore = ({ head }: Account): boolean => head.cause === 'dependency-down'
 
 /** Returns what the polls or the alert saw first. */
-export const proofOfHead = (record: BaseIncidentRecord): Proof =>
+export const proofOfHead = (record: Account): Proof =>
   proof(record, record.sinceMs, isAboutStore(record) ? 'proof.store' : record.head.sentence)
 
-export function proofsOfTitle(record: BaseIncidentRecord, chain: readonly CauseLink[]): Proof[] {
+export function proofsOfTitle(record: Account, chain: readonly CauseLink[]): Proof[] {
   const { past, head, failover } = record
   const takeovers = (past?.takeovers ?? []).map(({ atMs, sentence }) => proof(record, atMs, sentence))
   if (isAboutStore(record)) return [proofOfHead(record)]
-  if (wasPolled(record))
+  if (head.lineIds) return [proof(record, record.sinceMs, head.sentence, head.lineIds)]
+  if (record.source === 'polls')
     return [
       proofOfHead(record),
       ...lastPart(record, ({ kind, sentence }) => kind === 'alert' && sentence.key !== head.sentence.key),
       ...(failover ? [...takeovers, ...lastPart(record, ({ kind }) => kind === 'election')] : []),
     ]
   const found = [...chain.slice(0, 1).flatMap(proofsOfLink), ...takeovers]
-  return found.length > 0 ? found : [proof(record, past?.sinceMs ?? null, 'proof.past.changed')]
+  if (found.length > 0) return found
+  return [record.source === 'files' ? proofOfHead(record) : proof(record, past?.sinceMs ?? null, 'proof.past.changed')]
 }
 
-function proofsOfPastWrites(record: BaseIncidentRecord, chain: readonly CauseLink[]): Proof[] {
-  const { past } = record
-  if (past === undefined || past.kind === 'fault' || past.writes === 'unknown') return []
-  if (past.writes === 'unaffected') return [proof(record, past.sinceMs, 'proof.past.led')]
-  const linesOf = (matches: (kind: string) => boolean): string[] =>
-    chain.find(({ kind, lineIds }) => matches(kind) && lineIds.length > 0)?.lineIds ?? []
-  const ended = linesOf((kind) => !!causeByKind(kind)?.ending || kind === 'demoted' || kind === 'quorum-lost')
-  const promoted = linesOf((kind) => kind === 'promoted')
-  return [
-    ...(past.stoppedAtMs === null ? [] : [proof(record, past.stoppedAtMs, 'proof.past.stopped', ended)]),
-    ...(past.resumedAtMs === null ? [] : [proof(record, past.resumedAtMs, 'proof.past.resumed', promoted)]),
-  ]
-}
-
-function proofsOfPolledWrites(record: BaseIncidentRecord, isUnaffected: boolean): Proof[] {
-  const { facts, refusal, cost, sinceMs, outcome } = record
-  if (!wasPolled(record)) return []
-  if (isUnaffected) return [proof(record, null, 'proof.writes.unaffected')]
-  const { firstSinceMs = cost.leaderlessSinceMs ?? refusal?.sinceMs ?? sinceMs, untilMs = null } = facts?.stop ?? {}
-  const hasStopped = (facts?.stop ?? refusal ?? record.downtime ?? record.stoppedGroups) !== undefined
-  if (!hasStopped && cost.leaderlessSinceMs === null && cost.leaderlessMs === 0) return []
-  const wasLeaderless = cost.leaderlessSinceMs !== null || cost.leaderlessMs > 0
-  const reason = refusal?.sentence ?? (wasLeaderless ? 'proof.writes.stopped' : undefined)
-  return [
-    reason ? proof(record, firstSinceMs, reason) : proofOfHead(record),
-    ...(untilMs === null ? [] : [proof(record, untilMs, 'proof.writes.accepted')]),
-    ...(facts?.stop === undefined && outcome ? [proof(record, null, outcome)] : []),
-  ]
-}
-
-export const proofsOfWrites = (record: BaseIncidentRecord, chain: readonly CauseLink[], isUnaffected: boolean) => [
-  ...proofsOfPastWrites(record, chain),
-  ...proofsOfPolledWrites(record, isUnaffected),
-]
-
-export function proofsOfLoss(record: BaseIncidentRecord): Proof[] {
+export function proofsOfLoss(record: Account): Proof[] {
   const { losses = [], facts, head } = record
   const compared = losses.flatMap((loss) => describeLoss(loss).map((sentence) => proof(record, loss.atMs, sentence)))
   if (head.cause === 'data-lost') return [proofOfHead(record), ...compared]
@@ -119,7 +82,7 @@ export function proofsOfLoss(record: BaseIncidentRecord): Proof[] {
   return [...compared, ...alerted.slice(0, 1)]
 }
 
-export function proofsOfRepair(record: BaseIncidentRecord, repair: PendingRepair, link?: CauseLink): Proof[] {
+export function proofsOfRepair(record: Account, repair: PendingRepair, link?: CauseLink): Proof[] {
   const { nodeId, name, state } = repair
   if (link) return proofsOfLink(link)
   if (state === 'down') {

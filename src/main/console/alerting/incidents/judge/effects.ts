@@ -4,11 +4,11 @@ import type { LostWrites } from '#contract/incidents'
 import type { JudgedLoss, NamedMember, PendingRepair, WriteImpact } from '#contract/judgement'
 import { causeByKind } from '#core/observe/causes'
 import { hasLostWrites } from '../failovers'
-import type { BaseIncidentRecord, RecordedLoss } from '../incident-record'
-import { downtimeOf } from '../outages'
-import { Claim, proof, proofsOfLoss, proofsOfRepair, proofsOfWrites } from './claims'
-import { withUnobservedWrites } from './unobserved'
+import type { Account, RecordedLoss } from '../account'
+import { loggedStopOf } from '../write-stops'
+import { Claim, proof, proofsOfLoss, proofsOfRepair } from './claims'
 import type { SymptomFact } from './facts'
+import { claimWrites } from './writes'
 
 export interface Effects {
   readonly writes: WriteImpact
@@ -16,43 +16,14 @@ export interface Effects {
   readonly toRepair: readonly PendingRepair[]
 }
 
-export function memberOf({ clusterId, facts }: BaseIncidentRecord, nodeId?: string | null): NamedMember | null {
-  const found = facts?.members.find((each) => each.nodeId === nodeId)
+export function memberOf({ clusterId, facts, past }: Account, nodeId?: string | null): NamedMember | null {
+  const found = (facts ?? past)?.members?.find((each) => each.nodeId === nodeId)
   return found ? { clusterId, nodeId: found.nodeId, name: found.name } : null
 }
 
 /** Returns the link about those of the cluster's members whose process runs, although they do not respond. */
-export const stillRunningOf = ({ clusterId, diagnosis }: BaseIncidentRecord): CauseLink | undefined =>
+export const stillRunningOf = ({ clusterId, diagnosis }: Account): CauseLink | undefined =>
   diagnosis?.chain.find((link) => link.kind === 'still-running' && link.clusterId === clusterId)
-
-/** An election can fall into a gap in observation, so that only the members' logs show it. */
-const mayHaveMissedStop = ({ clusterId, blindness, facts }: BaseIncidentRecord, chain: readonly CauseLink[]): boolean =>
-  blindness?.isWhole === true ||
-  facts?.wasInDoubt === true ||
-  chain.some((link) => link.kind === 'promoted' && link.clusterId === clusterId)
-
-function writesOf(record: BaseIncidentRecord, chain: readonly CauseLink[]): WriteImpact {
-  const { cost, refusal, facts, stoppedGroups, isDetached, isCutShort } = record
-  const [stop, isOpen] = [facts?.stop, record.untilMs === null]
-  const outageSinceMs = cost.leaderlessSinceMs ?? refusal?.sinceMs ?? null
-  const common = {
-    isPartial:
-      stop?.isPartial ?? (cost.leaderlessMs === 0 && (refusal?.isWhole === false || stoppedGroups !== undefined)),
-    sinceMs: stop?.firstSinceMs ?? null,
-    untilMs: stop?.untilMs ?? null,
-    downtime: downtimeOf(record),
-  }
-  const isUnresolved = stop?.untilMs === null
-  if (isOpen && (outageSinceMs !== null || (isUnresolved && facts?.writes !== 'unknown')))
-    return { ...common, state: 'stopped', sinceMs: outageSinceMs ?? stop?.sinceMs ?? null, untilMs: null }
-  if (isUnresolved || (isOpen && facts?.writes === 'unknown')) return { ...common, state: 'unknown' }
-  if (stop === undefined && common.downtime === null && stoppedGroups === undefined)
-    return { ...common, state: mayHaveMissedStop(record, chain) ? 'unknown' : 'unaffected' }
-  return {
-    ...common,
-    state: stop === undefined && (isDetached || isCutShort || record.abandonedKeys?.length) ? 'unknown' : 'resumed',
-  }
-}
 
 /** A count of transactions in the former primary's files outranks the polls, which give only a lower bound. */
 function judgeLoss(
@@ -67,7 +38,7 @@ function judgeLoss(
     : { verdict, count: null, unit: null, isLowerBound: false, ...where, ...(atMostBytes && { atMostBytes }) }
 }
 
-export function judgedLossOf(record: BaseIncidentRecord, loss: RecordedLoss): JudgedLoss {
+export function judgedLossOf(record: Account, loss: RecordedLoss): JudgedLoss {
   const { finding, onHost, isIdle, sentence } = loss
   const [nodeId, { name }] = [finding.formerPrimaryId, sentence.parameters]
   const named = nodeId !== null && name !== undefined ? { clusterId: record.clusterId, nodeId, name: `${name}` } : null
@@ -78,7 +49,7 @@ export function judgedLossOf(record: BaseIncidentRecord, loss: RecordedLoss): Ju
 export const UNCOUNTED = { count: null, unit: null, isLowerBound: false, state: null, member: null } as const
 
 /** Adds up the failovers and shards that count in the same unit. */
-function lostWritesOf(record: BaseIncidentRecord): JudgedLoss | null {
+function lostWritesOf(record: Account): JudgedLoss | null {
   const { losses = [], facts } = record
   if (losses.some((each) => each.isWipe && hasLostWrites(each))) return { verdict: 'lost', ...UNCOUNTED }
   const lost = losses.filter(hasLostWrites).map((each) => judgedLossOf(record, each))
@@ -93,7 +64,9 @@ function lostWritesOf(record: BaseIncidentRecord): JudgedLoss | null {
   const isUnproven = facts?.unprovenIds?.some((id) => !losses.some(({ finding }) => finding.formerPrimaryId === id))
   const other = losses.find(({ finding }) => finding.verdict === 'unknown') ?? (isUnproven ? undefined : losses[0])
   if (other !== undefined) return judgedLossOf(record, other)
-  const isUnknown = isUnproven === true || record.past?.mayLoseWrites === true || facts?.downEngine !== undefined
+  // Errors in a file tell nothing of writes.
+  const mayLoseWrites = record.past?.mayLoseWrites ?? record.source === 'files'
+  const isUnknown = isUnproven === true || mayLoseWrites || facts?.downEngine !== undefined
   return isUnknown ? { verdict: 'unknown', ...UNCOUNTED } : null
 }
 
@@ -103,7 +76,7 @@ const blocksReplication = ({ kind, isPresent }: CauseLink): boolean =>
   causeByKind(kind)?.leadsTo?.every((each) => each === 'replication') === true
 
 /** Returns each member that needs a repair, with the link that says so where no poll does. */
-function repairsOf({ clusterId, facts, untilMs }: BaseIncidentRecord, chain: readonly CauseLink[]) {
+function repairsOf({ clusterId, facts, untilMs }: Account, chain: readonly CauseLink[]) {
   if (untilMs !== null || facts === undefined) return []
   const causes = chain.filter(({ isCause }) => isCause)
   return facts.members
@@ -128,7 +101,7 @@ function repairsOf({ clusterId, facts, untilMs }: BaseIncidentRecord, chain: rea
  * A failover stays the subject of its incident.
  */
 export function remainingSymptom(
-  { head, facts, failover }: BaseIncidentRecord,
+  { head, facts, failover }: Account,
   { toRepair, writes }: Effects,
 ): SymptomFact | undefined {
   if (head.family !== 'member' || facts === undefined || failover !== undefined || writes.state === 'stopped')
@@ -143,19 +116,19 @@ export function remainingSymptom(
 }
 
 /** True while an alert, an injected fault or a lasting cause of the incident holds. */
-export const isFaultPresent = ({ untilMs, facts }: BaseIncidentRecord, chain: readonly CauseLink[]): boolean =>
+export const isFaultPresent = ({ untilMs, facts }: Account, chain: readonly CauseLink[]): boolean =>
   untilMs === null && (!!facts?.symptoms.length || chain.some(({ isCause, isPresent }) => isCause && isPresent))
 
-function claimRepairs(record: BaseIncidentRecord, chain: readonly CauseLink[]): Claim<readonly PendingRepair[]> {
-  const { untilMs, isDetached, isCutShort, wellSinceMs, facts, past, keys } = record
+function claimRepairs(record: Account, chain: readonly CauseLink[]): Claim<readonly PendingRepair[]> {
+  const { untilMs, isDetached, isCutShort, wellSinceMs, facts, source } = record
   const repairs = repairsOf(record, chain)
   const proofs = repairs.flatMap(({ repair, link }) => proofsOfRepair(record, repair, link))
   // An incident that ends because nobody looks any more has not been repaired.
   const isWatched =
     !record.abandonedKeys?.length &&
     (untilMs === null ? !facts?.members.some(({ isUnobserved }) => isUnobserved) : !isDetached && !isCutShort)
-  // No poll has seen the end of a stop that only the logs show.
-  const mayLast = keys.length === 0 && past?.writes === 'stopped'
+  // No poll has seen the end of what only the logs show.
+  const mayLast = source === 'files' || (source === 'gap' && loggedStopOf(record)?.untilMs === null)
   const isClear = !mayLast && !isFaultPresent(record, chain) && (untilMs !== null || !facts?.isFiring)
   if (repairs.length === 0 && isWatched && isClear) proofs.push(proof(record, wellSinceMs ?? untilMs, 'proof.no-fault'))
   return new Claim(
@@ -165,12 +138,10 @@ function claimRepairs(record: BaseIncidentRecord, chain: readonly CauseLink[]): 
   )
 }
 
-export function claimEffects(record: BaseIncidentRecord, chain: readonly CauseLink[]) {
-  const writes = withUnobservedWrites(writesOf(record, chain), record)
+export function claimEffects(record: Account, chain: readonly CauseLink[]) {
   const loss = lostWritesOf(record)
-  const writeProofs = proofsOfWrites(record, chain, writes.state === 'unaffected')
   return {
-    writes: new Claim<WriteImpact>(writes, writeProofs, { ...writes, state: 'unknown', downtime: null }),
+    writes: claimWrites(record, chain),
     loss: new Claim<JudgedLoss | null>(loss, proofsOfLoss(record), loss && { verdict: 'unknown', ...UNCOUNTED }),
     toRepair: claimRepairs(record, chain),
   }

@@ -104,17 +104,6 @@ export const factsSchema = v.object({
   writes: v.picklist(['accepted', 'refused', 'partial', 'unknown']),
   /** One of its symptoms has left it unknown whether writes succeed. */
   wasInDoubt: v.optional(v.boolean()),
-  stop: v.optional(
-    v.object({
-      firstSinceMs: v.number(),
-      /** Of the latest stop. It ends when writes are seen to be accepted. */
-      sinceMs: v.number(),
-      untilMs: v.nullable(v.number()),
-      isPartial: v.boolean(),
-      /** It has lasted for longer than an election, or than an automatic failover. */
-      outlasts: v.optional(v.picklist(['election', 'failover'])),
-    }),
-  ),
   hasLeader: v.boolean(),
   /** Set while the replicas of a group have no primary. */
   takeover: v.optional(

@@ -5,14 +5,14 @@ import { SEVERITIES } from '#contract/receivers'
 import { repairStateOf } from '#contract/repair-choice'
 import { isWatcher, dataGroupOf, recordOf, type LeadershipHistory } from '#core/leadership'
 import { knownOr } from '#core/observation'
-import { CLIENT_WRITES_FAILING, ownWritesOf, isEngineRule, leaderOf, type TopologyNode } from '#core/observe'
-import { isMisdirected } from '#console/diagnosis/causes/symptoms'
+import { ownWritesOf, isEngineRule, leaderOf, type TopologyNode } from '#core/observe'
 import type { Situation } from '#console/operations/gate/situation'
 import { incumbentOver } from '#core/observe/rivals'
 import type { TrackedIncident } from '../correlation'
-import { isOutage } from '../incident-record'
+import { isOutage } from '../write-stops'
 import { INCIDENT_LIMITS } from '../limits'
-import { findOutageSymptom, isCause, type IncidentSnapshot, type Symptom } from '../symptoms'
+import { asSeenBy } from '../lost-sight'
+import { findOutageSymptom, isCause, isTelling, refusesWrites, type IncidentSnapshot, type Symptom } from '../symptoms'
 import { stillRunningOf } from './effects'
 import type { Facts, MemberFact, SymptomFact } from './facts'
 import { lagsOf } from './lag'
@@ -162,7 +162,6 @@ function symptomFactOf(symptom: Symptom, all: readonly Symptom[], { derivation }
   const { key, cause, alert, nodeIds, advice, sentence } = symptom
   const issue = derivation.issues.find((each) => each.key === key)
   const code = alert?.code ?? cause
-  const isOutage = (code === 'quorum-lost' || code === 'no-leader') && ownWritesOf(derivation) !== 'accepted'
   const others = derivation.topology.nodes.filter(({ id }) => !nodeIds.includes(id))
   return {
     code,
@@ -172,7 +171,7 @@ function symptomFactOf(symptom: Symptom, all: readonly Symptom[], { derivation }
       Object.entries(sentence.parameters).filter(([name]) => STABLE_PARAMETERS.includes(name)),
     ),
     isEffect: !isCause(symptom),
-    stopsWrites: issue?.stopsWrites ?? issue?.stopsSomeWrites ?? (isOutage || issue?.clientsFailSinceMs !== undefined),
+    stopsWrites: refusesWrites(symptom, derivation),
     lock: issue?.lock,
     isStall: symptom.isStall,
     ...(cause === 'partition' && code !== 'members-disagree' && { isCutOff: true }),
@@ -186,31 +185,6 @@ function symptomFactOf(symptom: Symptom, all: readonly Symptom[], { derivation }
 /** Lower tells more: what stops writes, then causes, then an engine's own words. */
 const rankOf = ({ code, stopsWrites, isEffect }: SymptomFact): number =>
   4 * Number(!stopsWrites) + 2 * Number(isEffect) + Number(!isEngineRule(code))
-
-function stopOf(
-  { record: { cost, refusal, facts } }: TrackedIncident,
-  symptoms: readonly SymptomFact[],
-  { derivation: { atMs, writes, issues, isReadOnly } }: IncidentSnapshot,
-): Facts['stop'] {
-  const last = facts?.stop
-  const outageSinceMs = cost.leaderlessSinceMs ?? refusal?.sinceMs ?? null
-  // A cluster that is read-only by design recovers without accepting a write.
-  const isAsIntended = writes === 'accepted' || isReadOnly === true
-  const isRefused = !isAsIntended && writes !== 'unknown'
-  if (outageSinceMs === null && !(isRefused && symptoms.some(({ stopsWrites }) => stopsWrites)))
-    return last?.untilMs === null && isAsIntended ? { ...last, untilMs: atMs } : last
-  const failingSinceMs = issues.find(({ clientsFailSinceMs }) => clientsFailSinceMs)?.clientsFailSinceMs
-  const sinceMs = outageSinceMs ?? failingSinceMs ?? (last?.untilMs === null ? last.sinceMs : atMs)
-  const forMs = atMs - sinceMs
-  return {
-    firstSinceMs: Math.min(last?.firstSinceMs ?? Infinity, sinceMs),
-    sinceMs,
-    untilMs: null,
-    isPartial: writes === 'partial' && last?.isPartial !== false,
-    outlasts:
-      forMs >= INCIDENT_LIMITS.stepMs ? 'failover' : forMs >= INCIDENT_LIMITS.aftermathMs ? 'election' : undefined,
-  }
-}
 
 type Offer = Pick<Facts, 'verbs' | 'lacksHostAccess'>
 
@@ -232,20 +206,11 @@ function downEngineOf(last: Facts | undefined, { derivation, lab }: IncidentSnap
   return isEveryMemberDown ? (context.situation?.cluster.info.kind ?? last?.downEngine) : undefined
 }
 
-/** Clients that were left behind stop writes only in an incident of their own. They do not prolong a failover. */
-function withOwnWrites(snapshot: IncidentSnapshot, { record }: TrackedIncident): IncidentSnapshot {
-  const { derivation } = snapshot
-  if (record.head.cause === CLIENT_WRITES_FAILING || !derivation.issues.some(isMisdirected)) return snapshot
-  const issues = derivation.issues.filter((each) => !isMisdirected(each))
-  return { ...snapshot, derivation: { ...derivation, writes: ownWritesOf(derivation), issues } }
-}
-
 export function gatherFacts(incident: TrackedIncident, whole: IncidentSnapshot, context: ClusterContext): Facts {
-  const snapshot = withOwnWrites(whole, incident)
+  const snapshot = asSeenBy(incident.record, whole)
   const [{ facts: last }, { derivation, moment }] = [incident.record, snapshot]
   const symptoms = incident.symptoms
-    .filter(({ isPresent, alert }) => isPresent && alert?.code !== 'node-failed')
-    .filter(({ isConfirmed, alert }) => isConfirmed || alert?.severity === 'critical')
+    .filter(isTelling)
     .map((each, _at, all) => symptomFactOf(each, all, snapshot))
     .sort((one, other) => rankOf(one) - rankOf(other))
     .slice(0, LIMITS.symptomsMax)
@@ -281,7 +246,6 @@ export function gatherFacts(incident: TrackedIncident, whole: IncidentSnapshot, 
     lock: symptoms.find(({ lock }) => lock)?.lock ?? last?.lock,
     writes: derivation.writes,
     wasInDoubt: last?.wasInDoubt === true || (derivation.writes === 'unknown' && symptoms.some(castsDoubt)),
-    stop: stopOf(incident, symptoms, snapshot),
     hasLeader: leaderOf(derivation) !== null || ownWritesOf(derivation) === 'accepted',
     wasObserved: last?.wasObserved === true || context.hasResponded,
     downEngine,

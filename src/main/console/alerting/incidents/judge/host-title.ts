@@ -2,10 +2,10 @@
 import { judgementMessage as message, type JudgementKey } from '#contract/judgement-messages'
 import type { LocalizedMessage } from '#core/observe'
 import { diagnosedHostCauseOf, hostCauseOf } from '../host-correlator'
-import type { BaseIncidentRecord } from '../incident-record'
+import type { Account } from '../account'
 
 export interface HostPart {
-  readonly record: BaseIncidentRecord
+  readonly record: Account
   /** The key of the phrase by which its own title would name its fault. */
   readonly faultKey: string | undefined
 }
@@ -36,7 +36,7 @@ const FAILURES: readonly (readonly [part: JudgementKey, whole: JudgementKey])[] 
   ['title.not-observed', 'title.not-observed'],
 ]
 
-function sharedFaultOf(records: readonly BaseIncidentRecord[]): JudgementKey | undefined {
+function sharedFaultOf(records: readonly Account[]): JudgementKey | undefined {
   const [cause, ...others] = new Set(records.map(hostCauseOf))
   if (cause === undefined || others.length > 0) return undefined
   // A warning only foretells what a diagnosis has found.

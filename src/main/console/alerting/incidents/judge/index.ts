@@ -1,4 +1,4 @@
-/** Judges an incident from its record alone: cause, severity, title and next step. Pure. */
+/** Judges an incident from its account alone: cause, severity, title and next step. Pure. */
 import type { CauseLink } from '#contract/diagnosis'
 import { mapClaims, type JudgedCause, type Judgement } from '#contract/judgement'
 import { combineJudgements } from '#contract/judgement-clusters'
@@ -8,14 +8,15 @@ import { TIMING } from '#console/diagnosis/causes/capture'
 import { isMisdirected } from '#console/diagnosis/causes/symptoms'
 import { alertRuleAdvising, engineRuleAdvising, traitsOf } from '#console/engines/rule-records'
 import { causeByKind, isMismatch } from '#core/observe/causes'
-import type { BaseIncidentRecord, IncidentRecord } from '../incident-record'
+import type { Account } from '../account'
+import { polledStopsOf } from '../write-stops'
 import { Claim, proofOfHead, proofsOfLink, proofsOfTitle } from './claims'
 import { claimEffects, isFaultPresent, remainingSymptom, type Effects } from './effects'
 import { lagCauseOf } from './lag'
 import { nextStepOf } from './next-step'
 import { severityOf } from './severity'
 import { rejectsLoginAlone } from './steps'
-import { combinedTitleOf, titleOf } from './title'
+import { combinedTitleOf, titleOf, type Dependent } from './title'
 
 export interface Judgements {
   readonly whole: Judgement
@@ -32,7 +33,8 @@ const causeOfLink = (link: CauseLink, sentence: LocalizedMessage = link.sentence
   new Claim({ kind: link.kind, clusterId: link.clusterId, sentence }, proofsOfLink(link), null)
 
 /** A rule counts only if it states the cause, rather than guesses. */
-function measuredCauseOf({ clusterId, head, faultIds, facts }: BaseIncidentRecord): JudgedCause | null {
+function measuredCauseOf(account: Account): JudgedCause | null {
+  const { clusterId, head, faultIds, facts } = account
   const { cause: kind, sentence, family } = head
   if (kind === 'dependency-down') return { kind, clusterId, sentence: judgementMessage('field.cause.store') }
   const session = family === 'member' ? undefined : facts?.lock?.sessionId
@@ -51,7 +53,8 @@ function measuredCauseOf({ clusterId, head, faultIds, facts }: BaseIncidentRecor
   if (rule?.states === 'symptom') return null
   if (isEngineRule(kind) && engineRuleAdvising(head.advice)?.states === 'cause') return { kind, clusterId, sentence }
   // That Quorate cannot see a member explains no stop of writes.
-  if (kind === 'not-observed' && (facts?.stop || facts?.symptoms.some(rejectsLoginAlone))) return null
+  if (kind === 'not-observed' && (polledStopsOf(account).length > 0 || facts?.symptoms.some(rejectsLoginAlone)))
+    return null
   const stopsWrites = head.stopsWrites ?? rule?.stops === 'some'
   const explainsStop = isEngineRule(kind) && family !== 'effect' && stopsWrites
   return faultIds.length > 0 || traitsOf(kind)?.states === 'cause' || explainsStop
@@ -72,11 +75,7 @@ function partialCauseOf(chain: readonly CauseLink[]): CauseClaim {
 }
 
 /** Returns why the member that `first` has ended is still down, if a start has failed since. */
-function keptDownBy(
-  { facts }: BaseIncidentRecord,
-  chain: readonly CauseLink[],
-  first: CauseLink,
-): CauseLink | undefined {
+function keptDownBy({ facts }: Account, chain: readonly CauseLink[], first: CauseLink): CauseLink | undefined {
   if (!causeByKind(first.kind)?.ending) return undefined
   const isDown = (id: string): boolean =>
     first.nodeIds.includes(id) && facts?.members.some(({ nodeId, state }) => nodeId === id && state === 'down') === true
@@ -88,7 +87,7 @@ function keptDownBy(
 }
 
 /** A leader's stop that is over explains the failover, but no member that is down, and no writes that fail later. */
-function standingCausesOf({ facts }: BaseIncidentRecord, { writes }: Effects, chain: readonly CauseLink[]) {
+function standingCausesOf({ facts }: Account, { writes }: Effects, chain: readonly CauseLink[]) {
   const causes = chain.filter(({ isCause }) => isCause)
   const stop = causes.find(({ kind, isPresent }) => kind === 'stopped' && isPresent === false)
   if (stop === undefined) return causes
@@ -100,7 +99,7 @@ function standingCausesOf({ facts }: BaseIncidentRecord, { writes }: Effects, ch
 }
 
 /** What is still broken comes before a failure that is over. */
-function leadingCauseOf(record: BaseIncidentRecord, effects: Effects, chain: readonly CauseLink[]): CauseClaim {
+function leadingCauseOf(record: Account, effects: Effects, chain: readonly CauseLink[]): CauseClaim {
   const brokenIds = remainingSymptom(record, effects)?.nodeIds ?? []
   const isBroken = (id: string): boolean => brokenIds.includes(id)
   // The chain counts no broken replication as the cause of a leader's failure, but that is not the question here.
@@ -117,7 +116,7 @@ function leadingCauseOf(record: BaseIncidentRecord, effects: Effects, chain: rea
   return measured ? new Claim(measured, [proofOfHead(record)], null) : (lagCauseOf(record) ?? partialCauseOf(chain))
 }
 
-function judgeCluster(record: BaseIncidentRecord, chain: readonly CauseLink[]): Judgement {
+function judgeCluster(record: Account, chain: readonly CauseLink[]): Judgement {
   const causes = chain.filter(({ isCause }) => isCause)
   const { writes, loss, toRepair } = claimEffects(record, chain)
   const effects = { writes: writes.value, lostWrites: loss.value, toRepair: toRepair.value }
@@ -137,7 +136,7 @@ function judgeCluster(record: BaseIncidentRecord, chain: readonly CauseLink[]): 
   }
 }
 
-export function judge(record: IncidentRecord): Judgements {
+export function judge(record: Account & { readonly dependents?: readonly Dependent[] }): Judgements {
   const chain = record.diagnosis?.chain ?? []
   const others = record.dependents?.map(({ kept }) => kept) ?? []
   const own = judgeCluster(
@@ -152,6 +151,9 @@ export function judge(record: IncidentRecord): Judgements {
   )
   if (others.length === 0) return { whole: own, own, dependents }
   const combined = combineJudgements(own, dependents, { isStore: record.dependents?.[0]?.host === undefined })
-  const whole = { ...combined, title: combinedTitleOf(record, own, dependents, combined.writes) }
+  const whole = {
+    ...combined,
+    title: combinedTitleOf(record, record.dependents ?? [], own, dependents, combined.writes),
+  }
   return { whole, own, dependents }
 }

@@ -7,7 +7,7 @@ import { formatInEnglish } from '#console/engines/messages'
 import { toIncidentCard } from '../card'
 import type { IncidentRecord } from '../incident-record'
 import { judge } from '.'
-import { diagnosed, failedOver, headOf, member, recordOf, SINCE_MS, STOPPED, symptom } from './records.fixture'
+import { diagnosed, failedOver, headOf, member, recordOf, SINCE_MS, STOPPED, symptom, vacancy } from './records.fixture'
 
 const OVER = { untilMs: SINCE_MS + 90_000 }
 const RUNNING = { members: [member('pg2', null)] }
@@ -79,12 +79,12 @@ test.each([
   [
     'critical',
     'Failover from pg2 to pg1: down for up to 41 s',
-    recordOf({ ...failedOver(), losses: [], downtime: { atLeastMs: 30_000, atMostMs: 40_200 } }),
+    recordOf({ ...failedOver(), losses: [], stops: [vacancy(30_000, 40_200)] }),
   ],
   [
     'warning',
     'Failover from pg2 to pg1',
-    recordOf({ ...failedOver(), losses: [], downtime: { atLeastMs: 0, atMostMs: 68_000 } }, { writes: 'unknown' }),
+    recordOf({ ...failedOver(), losses: [], stops: [vacancy(0, 68_000)] }, { writes: 'unknown' }),
   ],
   ['critical', 'Failover from pg2 to pg1: 31 s down', recordOf({ ...failedOver(), losses: [], times: 2 })],
   ['warning', 'Member diverged (pg2)', recordOf({}, { ...RUNNING, symptoms: [symptom('member-diverged')] })],
@@ -302,8 +302,7 @@ test.each([
 
 test('an incident that opens after a gap states the whole gap, and the later pauses', () => {
   const gap = { fromMs: SINCE_MS - 60_000, toMs: SINCE_MS, reason: 'closed' } as const
-  const times = { sinceMs: null, stoppedAtMs: null, resumedAtMs: null, downtime: null }
-  const past = { gap, kind: 'failover', writes: 'unknown', mayLoseWrites: false, takeovers: [], ...times } as const
+  const past = { gap, kind: 'failover', sinceMs: null, takeovers: [] }
   expect(toIncidentCard(recordOf({ past, unseenMs: 6_000 })).what).toContainEqual({
     key: 'incident.unseen',
     parameters: { forMs: 66_000 },
@@ -315,10 +314,10 @@ test.each([
   [{}, 'Failover from pg2 to pg1: down for up to 68 s', 'At most 68 s'],
 ])('title and field agree on the downtime in a gap: %j', (facts, title, field) => {
   const gap = { fromMs: SINCE_MS - 68_000, toMs: SINCE_MS, reason: 'closed' } as const
-  const downtime = { atLeastMs: 0, atMostMs: 68_000 }
-  const times = { sinceMs: null, stoppedAtMs: gap.fromMs, resumedAtMs: null, downtime }
-  const past = { gap, kind: 'failover', writes: 'resumed', mayLoseWrites: false, takeovers: [], ...times } as const
-  const { whole } = judge(recordOf({ ...failedOver(), losses: [], downtime, past }, facts))
+  const past = { gap, kind: 'failover', sinceMs: null, takeovers: [] }
+  // The polls and the logs bound the same stop.
+  const stops = [{ ...vacancy(0, 68_000), source: 'log', sinceMs: null }, vacancy(0, 68_000)]
+  const { whole } = judge(recordOf({ ...failedOver(), losses: [], stops, past }, facts))
   expect([formatInEnglish(whole.title), fieldRows(whole, 0, formatInEnglish)[1]?.[1]]).toEqual([title, field])
 })
 
@@ -364,8 +363,8 @@ test('a name cannot add to a command', () => {
 })
 
 test('the fields have the bounds, the best count, and who acted', () => {
-  const downtime = { atLeastMs: 30_400, atMostMs: 31_200 }
-  const record = recordOf({ ...failedOver('on-disk'), downtime, actions: [{ ...REJOINING, state: 'failed' }] })
+  const stops = [vacancy(30_400, 31_200)]
+  const record = recordOf({ ...failedOver('on-disk'), stops, actions: [{ ...REJOINING, state: 'failed' }] })
   expect(Object.fromEntries(fieldRows(judge(record).whole, 0, formatInEnglish))).toEqual({
     Cause: 'Unknown',
     'Writes stopped': '30 s to 32 s',
@@ -462,12 +461,12 @@ test('a member whose replication login is refused is not recovering', () => {
 })
 
 test('a second stop of writes gives a lower bound if the first is only bounded', () => {
-  const { whole } = judge(recordOf({ downtime: { atLeastMs: 39_000, atMostMs: 70_000 } }, STOPPED))
+  const { whole } = judge(recordOf({ stops: [vacancy(39_000, 70_000)] }, STOPPED))
   expect(fieldRows(whole, SINCE_MS + 15_000, formatInEnglish)[1]?.[1]).toMatch(/^At least 54 s/)
 })
 
 test('a second stop of writes adds to the first, without the time between them', () => {
-  const { whole } = judge(recordOf({ downtime: { atLeastMs: 51_000, atMostMs: 52_000 } }, STOPPED))
+  const { whole } = judge(recordOf({ stops: [vacancy(51_000, 52_000)] }, STOPPED))
   expect(fieldRows(whole, SINCE_MS + 15_000, formatInEnglish)[1]?.[1]).toMatch(/^66 s so far .*51 s of that before/)
 })
 
@@ -494,7 +493,7 @@ test('the files that a missed failover has rewritten are not listed as changed f
   const listed = [-5, 5, 40].map((seconds) => ({ atMs: SINCE_MS + seconds * 1_000, kind: 'file-changed', sentence }))
   const takeovers = [{ atMs: SINCE_MS + 4_000, sentence }]
   const gap = { fromMs: 0, toMs: SINCE_MS, reason: 'closed' }
-  const past = { gap, kind: 'failover', sinceMs: SINCE_MS, writes: 'unknown', downtime: null, takeovers }
+  const past = { gap, kind: 'failover', sinceMs: SINCE_MS, takeovers }
   expect(toIncidentCard(recordOf({ past, comparison: { listed } })).changedFirst).toEqual([listed[0], listed[2]])
 })
 

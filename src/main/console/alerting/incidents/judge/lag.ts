@@ -2,7 +2,7 @@
 import type { JudgedCause } from '#contract/judgement'
 import { judgementMessage } from '#contract/judgement-messages'
 import { formatNames } from '#core/observe'
-import type { BaseIncidentRecord } from '../incident-record'
+import type { Account } from '../account'
 import type { Symptom } from '../symptoms'
 import { Claim, proof, proofOfHead } from './claims'
 import { memberOf } from './effects'
@@ -25,7 +25,7 @@ export function lagsOf(symptoms: readonly Symptom[], known: readonly LagFact[], 
 }
 
 /** Undefined unless the incident is about lag, and its stage is known. */
-export function lagCauseOf(record: BaseIncidentRecord): Claim<JudgedCause | null> | undefined {
+export function lagCauseOf(record: Account): Claim<JudgedCause | null> | undefined {
   const { clusterId, head, facts } = record
   const lags = facts?.lags ?? []
   const { stage } = lags.find(({ nodeId, codes }) => codes.includes(head.cause) && head.nodeIds.includes(nodeId)) ?? {}

@@ -4,6 +4,7 @@ import { refersToManager } from '#core/observe/managers'
 import type { MemberFact } from './facts'
 import { causeStep, offers, open, operation, repairStep, step, type Case, type Choice, type Proposal } from './steps'
 import { canStart, precededBy, wouldLoseWrites } from './verdicts'
+import { polledStopsOf } from '../write-stops'
 
 const advises = ({ facts }: Case, key: string): boolean => facts.symptoms.some(({ advice }) => advice === key)
 
@@ -16,10 +17,10 @@ const canFailOver = ({ record, facts }: Case): boolean =>
 const mayFailOver = (found: Case): boolean => canFailOver(found) && advises(found, 'advice.promote')
 
 /** Nobody waits for a failover that lacks its quorum, that is overdue, or whose manager has logged that it failed. */
-const mayAwaitFailover = ({ facts, record: { diagnosis } }: Case): boolean =>
+const mayAwaitFailover = ({ facts, record }: Case): boolean =>
   facts.takeover?.lacksWatchers !== true &&
-  facts.stop?.outlasts !== 'failover' &&
-  !diagnosis?.chain.some(({ kind, isPresent }) => kind === 'no-candidate' && isPresent !== false)
+  polledStopsOf(record).at(-1)?.outlasts !== 'failover' &&
+  !record.diagnosis?.chain.some(({ kind, isPresent }) => kind === 'no-candidate' && isPresent !== false)
 
 const promoting = (proposal: Proposal): Proposal => ({ ...proposal, effect: 'promotes' })
 

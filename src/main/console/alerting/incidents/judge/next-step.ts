@@ -1,16 +1,16 @@
 /** Chooses the one next step: protect the data, remove the cause, restore writes, repair, then account for losses. */
 import { personOf } from '#contract/approvals'
-import type { CauseLink } from '#contract/diagnosis'
+import { rootCauseOf, type CauseLink } from '#contract/diagnosis'
 import type { NextStep, PendingRepair, TakenAction } from '#contract/judgement'
 import { restoreStoreStep } from '#contract/judgement-clusters'
 import { JUDGEMENT_MESSAGES, judgementMessage } from '#contract/judgement-messages'
 import { isDecision } from '#contract/plans'
 import { messageText, withoutManagerName } from '#core/observe'
-import { isMismatch, stepOfCause } from '#core/observe/causes'
+import { backgroundKeyOf, causeByKind, isMismatch, stepOfCause } from '#core/observe/causes'
 import { stepByCode } from '#core/observe/steps'
 import { alertRuleAdvising, engineRuleAdvising, traitsOf } from '#console/engines/rule-records'
 import { hasLostWrites } from '../failovers'
-import type { BaseIncidentRecord } from '../incident-record'
+import type { Account } from '../account'
 import { memberOf, stillRunningOf, type Effects } from './effects'
 import { askHosts, recoverCluster } from './cluster-down'
 import { recoverMajority } from './lost-majority'
@@ -126,7 +126,7 @@ const releaseLock: Choice = ({ record, facts }) => {
 }
 
 /** Returns the link which shows that the member's container is running, so that it cannot be started. */
-const idleContainerOf = ({ diagnosis }: BaseIncidentRecord, nodeId = ''): CauseLink | undefined =>
+const idleContainerOf = ({ diagnosis }: Account, nodeId = ''): CauseLink | undefined =>
   diagnosis?.chain.findLast(
     ({ kind, nodeIds, isPresent }) => kind === 'no-server' && nodeIds.includes(nodeId) && isPresent !== false,
   )
@@ -239,7 +239,7 @@ const awaitCatchUp: Choice = ({ record, toRepair: [member] }) => {
 }
 
 /** For an incident that is open without a confirmed symptom: its members are out of sight, or it is about to end. */
-function watchingStep(record: BaseIncidentRecord): NextStep {
+function watchingStep(record: Account): NextStep {
   const { facts, wellSinceMs } = record
   const unobserved = facts?.members.find(({ isUnobserved }) => isUnobserved)
   return wellSinceMs === null && (unobserved !== undefined || facts?.writes === 'unknown')
@@ -306,7 +306,7 @@ function firstAccepted(choices: readonly Choice[], found: Case): NextStep | unde
 const RECORDED_LOG_ADVICE = ['advice.recovering', 'advice.watch-leader', 'advice.watch-primary']
 
 /** An earlier release has recorded only the advice of a rule. */
-function recordedStep(record: BaseIncidentRecord): NextStep {
+function recordedStep(record: Account): NextStep {
   const { cause: code, nodeIds } = record.head
   const advice = withoutManagerName((record.current ?? record.head).advice)
   if (RECORDED_LOG_ADVICE.includes(advice))
@@ -314,8 +314,24 @@ function recordedStep(record: BaseIncidentRecord): NextStep {
   return symptomStep(record, { code, nodeIds, advice, parameters: {}, isEffect: false, stopsWrites: false })
 }
 
-function proposedStep(record: BaseIncidentRecord, effects: Effects, causes: readonly CauseLink[]): Proposal | null {
-  const { facts, untilMs } = record
+/** The end of a file is no end of the fault, so its remedy still holds. No page can show a cluster that is not attached. */
+function stepForFiles(record: Account): Proposal {
+  const { diagnosis } = record
+  const cause = rootCauseOf(diagnosis) ?? diagnosis?.chain.find(({ kind }) => causeByKind(kind)?.repair)
+  const lasting = cause?.isPresent === false ? undefined : cause
+  const { leaves, background } = causeByKind(lasting?.kind ?? '') ?? {}
+  // A console would repair such a member by an operation, which its background describes.
+  const detail = lasting && leaves && background && { detail: { key: backgroundKeyOf(lasting.kind), parameters: {} } }
+  const chosen = (lasting && causeStep(record, lasting)) ?? {
+    ...step(record, 'check-present', { kind: 'wait' }),
+    ...detail,
+  }
+  return { ...chosen, action: { kind: 'wait' } }
+}
+
+function proposedStep(record: Account, effects: Effects, causes: readonly CauseLink[]): Proposal | null {
+  const { facts, untilMs, source } = record
+  if (source === 'files') return stepForFiles(record)
   if (untilMs === null) {
     if (facts === undefined) return recordedStep(record)
     // A member that is only cut off needs no repair of its own.

@@ -1,6 +1,8 @@
 /** Records of incidents in a cluster of pg1, pg2 and pg3, whose ids differ from their names. */
 import type { CauseLink } from '#contract/diagnosis'
 import type { FoundWrites } from '#contract/lost-writes'
+import type { WriteStop } from '../account'
+import { createStop } from '../write-stops'
 import { createDraftRecord, incidentMessage, type IncidentRecord } from '../incident-record'
 import type { Facts, MemberFact, SymptomFact } from './facts'
 
@@ -41,8 +43,11 @@ export const headOf = (cause: string, change: Partial<IncidentRecord['head']> = 
   ...change,
 })
 
-/** By default, the standby pg2 is down. */
-export const recordOf = (change: Partial<IncidentRecord> = {}, facts: Partial<Facts> = {}): IncidentRecord => ({
+/** By default, the standby pg2 is down. `stop` is the present one. */
+export const recordOf = (
+  change: Partial<IncidentRecord> = {},
+  { stop, ...facts }: Partial<Facts> & { stop?: WriteStop } = {},
+): IncidentRecord => ({
   ...createDraftRecord('c1-0-1', 'c1', SINCE_MS, headOf('refused')),
   isDraft: false,
   facts: {
@@ -57,17 +62,26 @@ export const recordOf = (change: Partial<IncidentRecord> = {}, facts: Partial<Fa
     ...facts,
   },
   ...change,
+  stops: [...(change.stops ?? []), ...(stop ? [stop] : [])],
 })
 
-export const STOPPED = {
-  writes: 'refused',
-  stop: { firstSinceMs: SINCE_MS, sinceMs: SINCE_MS, untilMs: null, isPartial: false, outlasts: 'election' },
-} as const
+export const STOPPED = { writes: 'refused', stop: createStop('failing', SINCE_MS, { outlasts: 'election' }) } as const
+
+/** A time without a leader that was noticed for 31 s, and is over. Nothing dates it. */
+export const vacancy = (provenMs = 31_000, atMostMs = provenMs): WriteStop =>
+  createStop('no-leader', SINCE_MS, {
+    source: 'estimate',
+    untilMs: SINCE_MS + 31_000,
+    afterMs: SINCE_MS,
+    beforeMs: SINCE_MS + atMostMs,
+    provenMs,
+  })
 
 /** From pg2 to pg1. `state` is that of the lost writes in the files of pg2. */
 export const failedOver = (state?: FoundWrites['state'], isListed?: true): Partial<IncidentRecord> => ({
   failover: { from: 'pg2', to: 'pg1' },
-  cost: { leaderlessMs: 31_000, leaderlessSinceMs: null, hasPrimary: true, requests: null },
+  hasPrimary: true,
+  stops: [vacancy()],
   awaitsAcknowledgement: true,
   losses: [
     {

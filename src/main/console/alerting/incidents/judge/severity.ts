@@ -1,17 +1,20 @@
 /** The severity of an incident follows its worst effect, whichever rule noticed that. */
 import type { Severity } from '#core/observe'
-import type { BaseIncidentRecord } from '../incident-record'
+import type { Account } from '../account'
 import { INCIDENT_LIMITS } from '../limits'
 import type { Effects } from './effects'
 
-export function severityOf({ facts, needsYou, head }: BaseIncidentRecord, { writes, lostWrites }: Effects): Severity {
+export function severityOf(account: Account, { writes, lostWrites }: Effects): Severity {
+  const { facts, needsYou, head, source, past, stops } = account
   if (lostWrites?.verdict === 'lost') return 'critical'
-  if (facts === undefined) return needsYou ? 'critical' : 'warning'
+  // An earlier release has stored no facts.
+  if (source === 'polls' && facts === undefined) return needsYou ? 'critical' : 'warning'
   const downMs = writes.downtime?.atLeastMs ?? 0
   // Where only some writes stop, their alert turns critical once that has lasted.
-  if (!writes.isPartial && (facts.stop?.outlasts !== undefined || downMs >= INCIDENT_LIMITS.aftermathMs))
+  if (!writes.isPartial && (stops.some(({ outlasts }) => outlasts) || downMs >= INCIDENT_LIMITS.aftermathMs))
     return 'critical'
-  if (facts.severity !== 'info') return facts.severity
+  const alerted = facts?.severity ?? (past?.kind === 'switchover' ? 'info' : 'warning')
+  if (alerted !== 'info') return alerted
   const isHarmless = head.cause === 'stepped-down' && writes.state !== 'stopped' && downMs < INCIDENT_LIMITS.needMs
   return isHarmless ? 'info' : 'warning'
 }

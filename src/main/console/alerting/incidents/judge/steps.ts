@@ -13,7 +13,7 @@ import { backgroundKeyOf, causeByKind, isMismatch, stepInFiles, stepOfCause } fr
 import { stepByCode, type Step } from '#core/observe/steps'
 import { alertRuleAdvising, engineRuleAdvising, stepOfAdvice } from '#console/engines/rule-records'
 import { hasLostWrites } from '../failovers'
-import type { BaseIncidentRecord } from '../incident-record'
+import type { Account } from '../account'
 import { judgedLossOf, memberOf, stillRunningOf, type Effects } from './effects'
 import type { Facts, MemberFact, SymptomFact } from './facts'
 
@@ -21,7 +21,7 @@ type Unprefixed<Key> = Key extends `step.${infer Code}` ? Code : never
 type StepCode = Unprefixed<JudgementKey>
 
 export interface Case extends Effects {
-  readonly record: BaseIncidentRecord
+  readonly record: Account
   readonly facts: Facts
   readonly causes: readonly CauseLink[]
 }
@@ -42,21 +42,21 @@ export type Choice = (found: Case) => Iterable<Proposal | null | undefined>
 
 export const open = (target: AdviceTarget): NextAction => ({ kind: 'open', target })
 export const operation = (verb: string, input: VerbInput = {}): NextAction => ({ kind: 'operation', verb, input })
-export const offers = ({ facts }: BaseIncidentRecord, verb: string): boolean => facts?.verbs.includes(verb) === true
+export const offers = ({ facts }: Account, verb: string): boolean => facts?.verbs.includes(verb) === true
 
-const factOf = ({ facts }: BaseIncidentRecord, member: NamedMember | null): MemberFact | undefined =>
+const factOf = ({ facts }: Account, member: NamedMember | null): MemberFact | undefined =>
   facts?.members.find(({ nodeId }) => nodeId === member?.nodeId)
 
 const MEMBER_TARGETS: readonly AdviceTarget[] = ['member', 'logs', 'sessions']
 
 /** A member's page needs a member, and only the engines that can end sessions list them. */
-function openFor(record: BaseIncidentRecord, target: AdviceTarget, member: NamedMember | null): NextAction {
+function openFor(record: Account, target: AdviceTarget, member: NamedMember | null): NextAction {
   if (member === null && MEMBER_TARGETS.includes(target)) return open('topology')
   return open(target === 'sessions' && !offers(record, 'terminate') ? 'logs' : target)
 }
 
 export const step = (
-  { clusterId }: Pick<BaseIncidentRecord, 'clusterId'>,
+  { clusterId }: Pick<Account, 'clusterId'>,
   code: StepCode,
   action: NextAction,
   member: NamedMember | null = null,
@@ -75,7 +75,7 @@ export const step = (
 
 /** Words the step of a cause or a rule. A driver's own wording has no message key, so it travels as text. */
 function namedStep(
-  place: Pick<BaseIncidentRecord, 'clusterId'>,
+  place: Pick<Account, 'clusterId'>,
   { code, text }: Step,
   action: NextAction,
   member: NamedMember | null,
@@ -89,7 +89,7 @@ function namedStep(
   return { ...own, sentence: judgementMessage('step.reworded', { text: worded }) }
 }
 
-function terminateStep(record: BaseIncidentRecord, member: NamedMember | null, session?: string): NextStep | null {
+function terminateStep(record: Account, member: NamedMember | null, session?: string): NextStep | null {
   if (member === null || session === undefined || !offers(record, 'terminate')) return null
   if (factOf(record, member)?.state === 'down') return null
   // Ids are reused, and the reference in the evidence matches no later session.
@@ -101,26 +101,32 @@ function terminateStep(record: BaseIncidentRecord, member: NamedMember | null, s
 }
 
 /** Null without a leader or while a member is down, since the plan needs them all. */
-function freeSpaceStep(record: BaseIncidentRecord): NextStep | null {
+function freeSpaceStep(record: Account): NextStep | null {
   if (record.facts?.hasLeader === false || record.facts?.members.some(({ state }) => state === 'down')) return null
   const alarms = record.facts?.symptoms.filter(({ code }) => code === 'engine-alarm') ?? []
   const isFreed = alarms.length > 0 && alarms.every(({ advice }) => advice === 'advice.alarm.still-armed')
   return { ...step(record, isFreed ? 'disarm-alarm' : 'free-space', operation('free-space')), code: 'free-space' }
 }
 
-export function causeStep(record: BaseIncidentRecord, cause: CauseLink): Proposal | null {
+export function causeStep(record: Account, cause: CauseLink): Proposal | null {
   const { kind, clusterId, nodeIds, sentence } = cause
-  const remedy = clusterId === LOG_FILES_CLUSTER_ID ? stepInFiles(cause) : stepOfCause(cause)
-  if (remedy === undefined) return null
   const isOwn = clusterId === record.clusterId
-  const member = isOwn ? memberOf(record, nodeIds[0]) : null
-  const { names, session, setting, command = '', peer = '', declared = '' } = sentence.parameters
+  const member = isOwn && record.source !== 'files' ? memberOf(record, nodeIds[0]) : null
+  const remedy = remedyOf(cause, member, (target) => openFor(record, target, member))
+  if (remedy === null) return null
   if (kind === 'quota' && isOwn && offers(record, 'free-space')) return freeSpaceStep(record)
   // A holder that is only inferred is not one to terminate unseen.
-  const terminating = sentence.key === 'diagnosis.lock' ? terminateStep(record, member, session?.toString()) : null
-  if (terminating) return terminating
-  const action = openFor(record, remedy.opens, member)
-  const removal = namedStep(cause, remedy, action, member, {
+  const session = sentence.key === 'diagnosis.lock' ? sentence.parameters['session']?.toString() : undefined
+  return terminateStep(record, member, session) ?? remedy
+}
+
+/** Null for a cause that has no step of its own. */
+export function remedyOf(cause: CauseLink, member: NamedMember | null = null, actionFor = open): Proposal | null {
+  const { kind, clusterId, sentence } = cause
+  const remedy = clusterId === LOG_FILES_CLUSTER_ID ? stepInFiles(cause) : stepOfCause(cause)
+  if (remedy === undefined) return null
+  const { names, setting, command = '', peer = '', declared = '' } = sentence.parameters
+  const removal = namedStep(cause, remedy, actionFor(remedy.opens), member, {
     command,
     ...(isMismatch(kind) && { peer, declared }),
     ...(names && { name: names }),
@@ -138,17 +144,17 @@ export function causeStep(record: BaseIncidentRecord, cause: CauseLink): Proposa
   }
 }
 
-const lacksHostAccess = (record: BaseIncidentRecord, member: NamedMember): boolean =>
+const lacksHostAccess = (record: Account, member: NamedMember): boolean =>
   record.facts?.lacksHostAccess === true || factOf(record, member)?.lacksHostAccess === true
 
 /** A rejoin needs a leader. Without one, the gate decides whether a former primary may start. */
 function subjectOf(
-  record: BaseIncidentRecord,
+  record: Account,
   facts: Facts,
   { nodeId, name, state }: PendingRepair,
   fact: MemberFact,
 ): RepairSubject {
-  const { losses = [], failover, cost } = record
+  const { losses = [], failover, hasPrimary = false } = record
   if (!facts.hasLeader && state === 'down') return { state }
   const loss = losses.findLast(({ finding }) => finding.formerPrimaryId === nodeId)
   // A member that has diverged seems to rejoin at each attempt to stream.
@@ -156,14 +162,14 @@ function subjectOf(
   const wasReplaced = loss ? !hasRejoined : failover?.from === name && failover.to !== name
   return {
     state,
-    isFormerPrimary: fact.risk === 'second-primary' || fact.risk === 'loses-own' || (cost.hasPrimary && wasReplaced),
+    isFormerPrimary: fact.risk === 'second-primary' || fact.risk === 'loses-own' || (hasPrimary && wasReplaced),
     hasUnsavedWrites: loss?.onHost ? loss.onHost.state === 'on-disk' : loss && wasReplaced && hasLostWrites(loss),
   }
 }
 
 /** Files may hold more log than the new primary has, without any write being known as lost. */
 function savingStep(
-  record: BaseIncidentRecord,
+  record: Account,
   code: 'save-writes' | 'save-and-rejoin',
   action: NextAction,
   member: PendingRepair,
@@ -172,12 +178,7 @@ function savingStep(
   return { ...step(record, isProven ? code : `${code}.unproven`, action, member), code }
 }
 
-function manualStep(
-  record: BaseIncidentRecord,
-  member: PendingRepair,
-  subject: RepairSubject,
-  action: NextAction,
-): NextStep {
+function manualStep(record: Account, member: PendingRepair, subject: RepairSubject, action: NextAction): NextStep {
   const { facts, manager, head } = record
   if (subject.hasUnsavedWrites) return savingStep(record, 'save-writes', action, member)
   if (facts?.isInPods && manager !== undefined) return step(record, 'check-pod', open('logs'), member, { manager })
@@ -190,12 +191,7 @@ function manualStep(
     : start
 }
 
-function plannedStep(
-  record: BaseIncidentRecord,
-  member: PendingRepair,
-  subject: RepairSubject,
-  verb: string,
-): NextStep {
+function plannedStep(record: Account, member: PendingRepair, subject: RepairSubject, verb: string): NextStep {
   const { nodeId, state } = member
   const input = { member: nodeId, ...(verb === 'rejoin' && state === 'damaged' && { rebuild: true }) }
   const wording = verb === 'start' || (verb === 'rejoin' && state !== 'damaged') ? verb : 'rebuild'
@@ -218,7 +214,7 @@ const EFFECTS: Readonly<Record<string, Proposal['effect']>> = {
 }
 
 /** Null while the member is catching up. */
-export function repairStep(record: BaseIncidentRecord, member: PendingRepair): Proposal | null {
+export function repairStep(record: Account, member: PendingRepair): Proposal | null {
   const { facts } = record
   const fact = factOf(record, member)
   if (facts === undefined || fact === undefined || member.state === 'catching-up') return null
@@ -239,7 +235,7 @@ export function repairStep(record: BaseIncidentRecord, member: PendingRepair): P
  * A rejoin may discard data, although a password or a setting may be all that is wrong. Without a failover, only an
  * outdated epoch speaks for one, and only once the member's log has been read.
  */
-function awaitsEvidence(record: BaseIncidentRecord, { isRecent, advice }: SymptomFact, member: NamedMember): boolean {
+function awaitsEvidence(record: Account, { isRecent, advice }: SymptomFact, member: NamedMember): boolean {
   const { failover, diagnosis } = record
   const { state, isConnecting } = factOf(record, member) ?? {}
   // A former primary that has a source has been demoted already, so a rejoin would meet the same obstacle.
@@ -261,7 +257,7 @@ export const rejectsLoginAlone = ({ advice, isOnlyMember }: SymptomFact): boolea
 export const isUnstarted = ({ advice }: SymptomFact): boolean => engineRuleAdvising(advice)?.verb === 'remove'
 
 /** The step that runs the verb of a symptom's rule; null where that is not offered, or not certainly right. */
-function verbStep(record: BaseIncidentRecord, symptom: SymptomFact, member: NamedMember | null): Proposal | null {
+function verbStep(record: Account, symptom: SymptomFact, member: NamedMember | null): Proposal | null {
   const { code, advice, parameters, lock } = symptom
   const rule = engineRuleAdvising(advice)
   const isSpaceAlarm = advice === 'advice.alarm.nospace' || advice === 'advice.alarm.still-armed'
@@ -290,7 +286,7 @@ function verbStep(record: BaseIncidentRecord, symptom: SymptomFact, member: Name
 }
 
 /** Of several primaries, the step is about the one that has to give way. */
-function subjectIdOf({ facts }: BaseIncidentRecord, { code, nodeIds }: SymptomFact): string | undefined {
+function subjectIdOf({ facts }: Account, { code, nodeIds }: SymptomFact): string | undefined {
   const rival = facts?.members.find(({ nodeId, isRival }) => isRival && nodeIds.includes(nodeId))
   return code === 'two-primaries' && rival ? rival.nodeId : nodeIds[0]
 }
@@ -312,7 +308,7 @@ function runAction({ advice, parameters: { id } }: SymptomFact): NextAction | nu
   return request === 'wait' ? { kind: 'wait', runId: id } : { kind: 'open', target: 'operations', run: { id, request } }
 }
 
-export function symptomStep(record: BaseIncidentRecord, symptom: SymptomFact): Proposal {
+export function symptomStep(record: Account, symptom: SymptomFact): Proposal {
   const { code, advice, parameters } = symptom
   const rule = engineRuleAdvising(advice)
   const member = memberOf(record, subjectIdOf(record, symptom))
@@ -335,7 +331,7 @@ export function symptomStep(record: BaseIncidentRecord, symptom: SymptomFact): P
 }
 
 /** Null once the loss is acknowledged. */
-export function lossStep(record: BaseIncidentRecord): NextStep | null {
+export function lossStep(record: Account): NextStep | null {
   if (!record.awaitsAcknowledgement) return null
   const loss = record.losses?.findLast(hasLostWrites)
   const member = loss ? judgedLossOf(record, loss).member : null

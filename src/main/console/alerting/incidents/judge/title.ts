@@ -15,9 +15,9 @@ import {
 import { isMismatch } from '#core/observe/causes'
 import { isAboutConsumer, isMisdirected } from '#console/diagnosis/causes/symptoms'
 import { alertRuleAdvising, traitsOf } from '#console/engines/rule-records'
-import type { BaseIncidentRecord, IncidentRecord } from '../incident-record'
+import type { Account } from '../account'
 import { INCIDENT_LIMITS } from '../limits'
-import { estimatedDowntimeMs } from '../outages'
+import { estimatedMsOf } from '../write-stops'
 import { HOST_AWAY } from '../symptoms'
 import { memberOf, stillRunningOf, remainingSymptom, type Effects } from './effects'
 import type { MemberFact, SymptomFact } from './facts'
@@ -48,7 +48,7 @@ const firstThatFits = (titles: readonly LocalizedMessage[]): LocalizedMessage =>
   titles.find((each) => fitsTitle(textOf(each))) ?? message('title.unnamed')
 
 /** Returns the members by name, then by number. Records of earlier releases have names only in their message. */
-function namingsOf(record: BaseIncidentRecord, nodeIds: readonly string[]): Text[] {
+function namingsOf(record: Account, nodeIds: readonly string[]): Text[] {
   const { names, name } = record.head.sentence.parameters
   const known = nodeIds.flatMap((id) => memberOf(record, id)?.name ?? []).sort()
   const listed =
@@ -72,7 +72,7 @@ function measureOf({
   return typeof text === 'string' ? [message('title.plain', { text })] : []
 }
 
-type Fault = Pick<BaseIncidentRecord['head'], 'cause' | 'nodeIds' | 'advice'>
+type Fault = Pick<Account['head'], 'cause' | 'nodeIds' | 'advice'>
 
 /** The member runs, but with a fault that can cost its group the quorum. */
 function disablesMember({ code, advice }: SymptomFact): boolean {
@@ -81,7 +81,7 @@ function disablesMember({ code, advice }: SymptomFact): boolean {
 }
 
 /** Returns the symptom that says more than the first cause, where that is vague or has passed. */
-function moreTellingThan(head: BaseIncidentRecord['head'], symptoms: readonly SymptomFact[]): SymptomFact | undefined {
+function moreTellingThan(head: Account['head'], symptoms: readonly SymptomFact[]): SymptomFact | undefined {
   if (head.cause === 'host-cpu') return symptoms.find(({ code }) => code !== head.cause)
   if (symptoms.some(({ stopsWrites }) => stopsWrites)) return undefined
   // A quorum whose loss stops no writes is that of the watchers.
@@ -101,7 +101,7 @@ function moreTellingThan(head: BaseIncidentRecord['head'], symptoms: readonly Sy
 }
 
 /** An incident keeps its first cause, but members that are down, or what stops writes now, may matter more. */
-function faultOf({ head, facts, untilMs, diagnosis }: BaseIncidentRecord): Fault {
+function faultOf({ head, facts, untilMs, diagnosis }: Account): Fault {
   const down = facts?.members.filter(({ state }) => state === 'down') ?? []
   // A clone responds under the ID of another member, so its own seems silent.
   const root = rootCauseOf(diagnosis)
@@ -132,7 +132,7 @@ function faultOf({ head, facts, untilMs, diagnosis }: BaseIncidentRecord): Fault
 }
 
 /** True unless the latest polls still show one of its members down, or its host unreachable. */
-function isFailureOver({ untilMs, recovery, facts }: BaseIncidentRecord): boolean {
+function isFailureOver({ untilMs, recovery, facts }: Account): boolean {
   if (untilMs !== null || recovery?.areBack) return true
   if (facts === undefined || facts.symptoms.some(({ code }) => code === HOST_AWAY)) return false
   return facts.members.every(({ state }) => state !== 'down' && state !== 'damaged')
@@ -144,7 +144,7 @@ const PAST_PHRASES: Partial<Record<JudgementKey, JudgementKey>> = {
 }
 
 /** Returns the wordings of what has failed. */
-function wordingsOf(record: BaseIncidentRecord, { cause, nodeIds, advice }: Fault): LocalizedMessage[] {
+function wordingsOf(record: Account, { cause, nodeIds, advice }: Fault): LocalizedMessage[] {
   const namings = namingsOf(record, nodeIds)
   if (record.past?.kind === 'restart') return namings.map((names) => message('title.restarted', { names }))
   const { headline, title: text } = traitsOf(cause) ?? {}
@@ -195,11 +195,11 @@ const TOLERANCE = { ms: 2_000, share: 0.1 } as const
 
 type Duration = Readonly<{ forMs: number; bound: '' | '≤' | '≥' }>
 
-const estimateOf = (record: BaseIncidentRecord, { downtime }: Effects['writes']): number =>
-  downtime === null ? 0 : Math.min(Math.max(estimatedDowntimeMs(record), downtime.atLeastMs), downtime.atMostMs)
+const estimateOf = (record: Account, { downtime }: Effects['writes']): number =>
+  downtime === null ? 0 : Math.min(Math.max(estimatedMsOf(record), downtime.atLeastMs), downtime.atMostMs)
 
 /** The estimate, or the upper bound where clients may have waited much longer. Null if it is too short to matter. */
-function durationOf(record: BaseIncidentRecord, { writes }: Effects): Duration | null {
+function durationOf(record: Account, { writes }: Effects): Duration | null {
   if (writes.downtime === null || writes.isProvisional) return null
   const { atLeastMs, atMostMs } = writes.downtime
   // Without a known start and end, the field shows the lower bound alone.
@@ -220,7 +220,7 @@ function stopPhrase({ writes: { state, isPartial, sinceMs, downtime } }: Effects
   return state === 'resumed' && downtime === null ? message(`${key}.over`) : null
 }
 
-function lockTitles({ facts }: BaseIncidentRecord, duration: Duration | null): LocalizedMessage[] {
+function lockTitles({ facts }: Account, duration: Duration | null): LocalizedMessage[] {
   const { table, application } = facts?.lock ?? {}
   const [aLock, name] = [textOf(message('title.a-lock')), table?.replace(/^public\./, '')]
   const blockers = application ? [application, aLock] : [aLock]
@@ -231,7 +231,7 @@ function lockTitles({ facts }: BaseIncidentRecord, duration: Duration | null): L
 }
 
 function failoverTitles(
-  record: BaseIncidentRecord,
+  record: Account,
   { lostWrites, writes }: Effects,
   duration: Duration | null,
 ): LocalizedMessage[] {
@@ -244,20 +244,20 @@ function failoverTitles(
   ]
   // An election displaces its cause only if it accounts for the downtime.
   const hasCost = first !== undefined || estimateOf(record, writes) >= INCIDENT_LIMITS.needMs
-  const isCostly = hasCost && record.cost.leaderlessMs >= (record.refusal?.forMs ?? 0)
-  const isTelling = successor !== undefined || (from !== undefined && (isCostly || record.cost.hasPrimary))
+  const isCostly = hasCost && estimatedMsOf(record, 'no-leader') >= estimatedMsOf(record, 'refused')
+  const isTelling = successor !== undefined || (from !== undefined && (isCostly || record.hasPrimary))
   if (to === undefined || from === to || !isTelling) return []
   const cost = first && second ? pair(first, second, 'title.comma') : first
   const keys: JudgementKey[] = from === undefined ? ['title.failover.to'] : ['title.failover.from', 'title.failover.to']
   // An incident that the polls have opened is about the member that has not returned.
-  if (record.past?.kind === 'switchover' && record.keys.length > 0) return []
+  if (record.past?.kind === 'switchover' && record.source === 'polls') return []
   if (record.past?.kind === 'switchover') keys.unshift('title.switchover')
   const failovers = [...keys, 'title.failover' as const].map((key) => message(key, { from: from ?? '', to }))
   // If both costs do not fit, the loss matters more.
   return cost && first ? [cost, first].flatMap((each) => failovers.map((failover) => pair(failover, each))) : failovers
 }
 
-function titlesOf(record: BaseIncidentRecord, effects: Effects): LocalizedMessage[] {
+function titlesOf(record: Account, effects: Effects): LocalizedMessage[] {
   const [{ facts, head }, { writes, lostWrites }] = [record, effects]
   if (facts?.downEngine !== undefined && record.untilMs === null && facts.members.length > 1)
     return [message('title.cluster-down', { count: facts.members.length })]
@@ -296,7 +296,8 @@ function titlesOf(record: BaseIncidentRecord, effects: Effects): LocalizedMessag
   return [...faults.filter(({ key }) => key !== 'title.colon').map((each) => pair(impact, each)), impact]
 }
 
-export function titleOf(record: BaseIncidentRecord, effects: Effects): LocalizedMessage {
+export function titleOf(record: Account, effects: Effects): LocalizedMessage {
+  if (record.head.lineIds) return record.head.sentence
   const times = message('title.times', { count: record.times })
   // The count is that of the first fault, and not of a failover or another member's fault that has followed once.
   const { nodeIds } = remainingSymptom(record, effects) ?? faultOf(record)
@@ -306,14 +307,22 @@ export function titleOf(record: BaseIncidentRecord, effects: Effects): Localized
   )
 }
 
+/** The account of a cluster that depends on the incident's own, or shares a `host` with it. */
+export interface Dependent {
+  readonly name: string
+  readonly storeName: string
+  readonly host?: string
+  readonly kept: Account
+}
+
 /** For an incident with dependents. `own` and `others` are the judgements of its clusters, in their order. */
 export function combinedTitleOf(
-  record: IncidentRecord,
+  record: Account,
+  dependents: readonly Dependent[],
   own: Judgement,
   others: readonly Judgement[],
   shownWrites: Judgement['writes'],
 ): LocalizedMessage {
-  const { dependents = [] } = record
   const struck = [
     { kept: record, name: undefined, host: dependents[0]?.host, judgement: own },
     ...dependents.map((each, at) => ({ ...each, judgement: others[at] ?? own })),

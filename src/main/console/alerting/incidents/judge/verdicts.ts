@@ -7,6 +7,7 @@ import { causeByKind, stepOfCause } from '#core/observe/causes'
 import { formatNames } from '#core/observe/message-builders'
 import { memberOf } from './effects'
 import type { MemberFact } from './facts'
+import { polledStopsOf } from '../write-stops'
 import { offers, open, operation, step, type Case, type Proposal } from './steps'
 
 /** A step that may be advised, or else what would unblock it. `isRetry`: only its last attempt stands in the way. */
@@ -42,7 +43,11 @@ const factsOf = ({ facts }: Case, ids: readonly string[] = []): MemberFact[] =>
 /** A run from before the latest stop of writes tells nothing about this one. */
 function hasRunFailed({ record }: Case, verb: string, name: string | null): boolean {
   const last = record.actions?.findLast((each) => each.verb === verb && each.subject === name)
-  return last !== undefined && last.atMs >= (record.facts?.stop?.sinceMs ?? 0) && FAILED_RUN_STATES.includes(last.state)
+  return (
+    last !== undefined &&
+    last.atMs >= (polledStopsOf(record).at(-1)?.sinceMs ?? 0) &&
+    FAILED_RUN_STATES.includes(last.state)
+  )
 }
 
 const hasLoggedFailedStart = ({ record }: Case, nodeId: string): boolean =>

@@ -4,7 +4,7 @@ import { seededRandom } from '#core/base'
 import { applyChange, derive, thresholdsFor } from '#core/observe'
 import { momentOf, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
 import { TrackerWithHistory } from './snapshots.fixture'
-import { downtimeOf } from './outages'
+import { downtimeOf } from './write-stops'
 
 const IDS = ['n1', 'n2', 'n3']
 const failovers = fc.record({
@@ -42,7 +42,7 @@ test('the true downtime lies within the bounds, which are a few polls wide', asy
         tracker.step({ moment, derivation, events: [], alerts: [], lab: null, pollIntervalMs: intervalMs })
         for (const { record } of tracker.incidents) records.add(record)
       }
-      const [{ atLeastMs, atMostMs }] = [...records].map(downtimeOf)
+      const [{ atLeastMs, atMostMs }] = [...records].map(({ stops }) => downtimeOf(stops))
       expect(atLeastMs).toBeLessThanOrEqual(downMs)
       expect(atMostMs).toBeGreaterThanOrEqual(downMs)
       expect(atMostMs - atLeastMs).toBeLessThan(12 * intervalMs + 2_000 + unnoticed * downMs)

@@ -1,0 +1,120 @@
+/** Reads a stored incident of any release. */
+import * as v from 'valibot'
+import { sentenceSchema, type WriteStop } from './account'
+import { incidentRecordSchema, RECORD_VERSION, type IncidentRecord } from './incident-record'
+import { createStop } from './write-stops'
+
+const time = v.nullable(v.number())
+const bounds = v.object({ atLeastMs: v.number(), atMostMs: v.number() })
+
+/** Version 1 had no number, and kept its stops of writes in these fields. */
+const versionOne = v.looseObject({
+  sinceMs: v.number(),
+  keys: v.array(v.string()),
+  cost: v.looseObject({ leaderlessMs: v.number(), leaderlessSinceMs: time }),
+  refusal: v.optional(v.object({ sentence: sentenceSchema, sinceMs: time, forMs: v.number(), isWhole: v.boolean() })),
+  downtime: v.optional(bounds),
+  stop: v.optional(v.object({ earlier: bounds, afterMs: v.number(), provenMs: v.number() })),
+  wasFoundStopped: v.optional(v.boolean()),
+  facts: v.optional(
+    v.looseObject({
+      stop: v.optional(
+        v.object({
+          firstSinceMs: v.number(),
+          sinceMs: v.number(),
+          untilMs: time,
+          isPartial: v.boolean(),
+          outlasts: v.optional(v.picklist(['election', 'failover'])),
+        }),
+      ),
+    }),
+  ),
+  past: v.optional(
+    v.looseObject({
+      kind: v.string(),
+      gap: v.looseObject({ toMs: v.number() }),
+      writes: v.string(),
+      stoppedAtMs: time,
+      resumedAtMs: time,
+      downtime: v.nullable(bounds),
+    }),
+  ),
+  dependents: v.optional(v.array(v.looseObject({ kept: v.unknown() }))),
+})
+type VersionOne = v.InferOutput<typeof versionOne>
+
+/** Only sums were stored, so the stops that had ended are laid end to end from the first one's start. */
+function polledStopsOf({ sinceMs, cost, refusal, downtime, stop, facts, wasFoundStopped }: VersionOne): WriteStop[] {
+  const seen = facts?.stop
+  const firstMs = seen?.firstSinceMs ?? sinceMs
+  const refusedMs = firstMs + cost.leaderlessMs
+  const estimateMs = cost.leaderlessMs + (refusal?.forMs ?? 0)
+  const total = downtime ?? (estimateMs > 0 ? { atLeastMs: estimateMs, atMostMs: estimateMs } : undefined)
+  const ended = { source: seen ? 'poll' : 'estimate', afterMs: firstMs, isPartial: seen?.isPartial ?? false } as const
+  const refused = refusal && { reason: refusal.sentence, isPartial: !refusal.isWhole }
+  const present = { afterMs: stop?.afterMs ?? null, provenMs: stop?.provenMs ?? 0 }
+  const stops = [
+    cost.leaderlessMs > 0 && createStop('no-leader', firstMs, { ...ended, untilMs: refusedMs }),
+    refusal &&
+      (refusal.forMs > 0 || refusal.sinceMs === null) &&
+      createStop('refused', refusedMs, { ...ended, ...refused, untilMs: firstMs + estimateMs }),
+    (seen ?? total) &&
+      createStop('failing', firstMs, {
+        ...ended,
+        isPartial: seen?.isPartial ?? refused?.isPartial ?? false,
+        untilMs: firstMs,
+        ...(total && { beforeMs: firstMs + total.atMostMs, provenMs: total.atLeastMs }),
+      }),
+    seen &&
+      seen.sinceMs > firstMs &&
+      createStop('failing', seen.sinceMs, { isPartial: seen.isPartial, untilMs: seen.untilMs }),
+    cost.leaderlessSinceMs !== null && createStop('no-leader', cost.leaderlessSinceMs, present),
+    refusal && refusal.sinceMs !== null && createStop('refused', refusal.sinceMs, { ...present, ...refused }),
+  ].filter((each) => !!each)
+  const last = stops.at(-1)
+  if (last && seen?.outlasts) last.outlasts = seen.outlasts
+  if (last && seen && seen.untilMs !== null) last.acceptedAtMs = seen.untilMs
+  if (stops[0] && wasFoundStopped) stops[0].wasFound = true
+  return stops
+}
+
+/** Its bounds were added to those of the polls, so they must not overlap theirs. */
+function loggedStopsOf({ past }: VersionOne, polled: readonly WriteStop[]): WriteStop[] {
+  if (past === undefined || (past.writes !== 'stopped' && past.writes !== 'resumed')) return []
+  const { kind, gap, stoppedAtMs, resumedAtMs: untilMs, downtime } = past
+  const beforeMs = Math.min(untilMs ?? gap.toMs, ...polled.map(({ afterMs }) => afterMs ?? Infinity))
+  const limits = downtime && { afterMs: beforeMs - downtime.atMostMs, beforeMs, provenMs: downtime.atLeastMs }
+  return [createStop(kind === 'fault' ? 'failing' : 'no-leader', stoppedAtMs, { source: 'log', untilMs, ...limits })]
+}
+
+function upgraded(stored: unknown): unknown {
+  if (!v.is(versionOne, stored)) return stored
+  const { cost, refusal: _refusal, downtime: _downtime, stop: _stop, wasFoundStopped: _wasFound, ...record } = stored
+  const { leaderlessMs: _leaderlessMs, leaderlessSinceMs: _leaderlessSinceMs, ...traits } = cost
+  const { facts, past, keys, dependents } = record
+  const polled = polledStopsOf(stored)
+  return {
+    ...record,
+    ...traits,
+    version: RECORD_VERSION,
+    source: past && keys.length === 0 ? 'gap' : 'polls',
+    stops: [...loggedStopsOf(stored, polled), ...polled],
+    ...(facts && { facts: omit(facts, ['stop']) }),
+    ...(past && {
+      past: {
+        ...omit(past, ['writes', 'stoppedAtMs', 'resumedAtMs', 'downtime']),
+        isHarmless: past.writes === 'unaffected',
+      },
+    }),
+    ...(dependents && { dependents: dependents.map((each) => ({ ...each, kept: upgraded(each.kept) })) }),
+  }
+}
+
+const omit = (object: object, keys: readonly string[]): object =>
+  Object.fromEntries(Object.entries(object).filter(([key]) => !keys.includes(key)))
+
+/** Returns undefined for a corrupt row. */
+export function upgradeIncident(stored: unknown): IncidentRecord | undefined {
+  const record = upgraded(stored)
+  return v.is(incidentRecordSchema, record) ? record : undefined
+}
