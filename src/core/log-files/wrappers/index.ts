@@ -120,8 +120,8 @@ export class Unwrapper {
   }
 
   #add(whole: string): void {
-    // A paste may be indented as a whole, or begin with Markdown's mark of code.
-    if (this.#lineCount === 0) this.#indent = /^ *`*/.exec(whole)?.[0] ?? ''
+    // A paste may be indented as a whole, or begin with Markdown's mark of code or a quotation mark.
+    if (this.#lineCount === 0) this.#indent = /^ *`*(?:["“](?=\d))?/.exec(whole)?.[0] ?? ''
     const line = this.#indent && whole.startsWith(this.#indent) ? whole.slice(this.#indent.length) : whole
     if (this.#lineCount < OPENING_LINES && REMARK.test(line)) return
     const section = this.#lineCount++ === 0 || this.#section ? SECTION.exec(line)?.[1] : undefined

@@ -248,7 +248,8 @@ function failedStart(failure: Failure, end: Finding | undefined): Finding | unde
   const among = (kinds: readonly LoggedKind[]): Finding[] =>
     reasons.flatMap((reason) => findingOf(kinds, reason, member, whileDown) ?? [])
   return (
-    among(START_FAILURES)[0] ?? (hasEnded ? (among(FATAL_FAULTS)[0] ?? firstFailedStart(failure)?.finding) : undefined)
+    among(START_FAILURES)[0] ??
+    (hasEnded ? (among([...FATAL_FAULTS, 'crashed'])[0] ?? firstFailedStart(failure)?.finding) : undefined)
   )
 }
 

@@ -5,7 +5,7 @@ import { errorFieldsOf, isCandidate, templateOf } from '#core/evidence'
 import { stampOf } from '#core/log-files'
 import { causeByKind, CONSEQUENCES, OUTCOMES, START_FAILURES } from '#core/observe/causes'
 import type { CauseTable, LineKind, LineOptions, LineRule } from '../../engines/cause-table'
-import type { CapturedMember } from './capture'
+import { TIMING, type CapturedMember } from './capture'
 import { COMMON_ERRORS, systemErrorOf } from './system-errors'
 
 export interface Line extends LogEntry, LineOptions {
@@ -86,6 +86,10 @@ export const namesFault = ({ kind, isDetail }: Line): boolean =>
 /** A start that warns about its host, or about what may fail later, has not failed for that reason. */
 export const isAdvice = ({ message }: LogEntry): boolean =>
   /^WARNING\b|\b(?:may|might) (?:fail|cause|lead to|result in)\b/.test(message)
+
+/** True for a mere warning after which the process went on for a while, and so did not end with `end` because of it. */
+export const wasOutlived = (line: LogEntry, end: Pick<LogEntry, 'atMs'> | undefined): boolean =>
+  line.severity !== null && !isError(line) && line.atMs < (end?.atMs ?? 0) - TIMING.slackMs
 
 const anchored = new WeakMap<RegExp, RegExp>()
 

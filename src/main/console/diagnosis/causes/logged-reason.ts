@@ -5,7 +5,7 @@ import { causeByKind, FAULTS, OUTCOMES, START_FAILURES, type LoggedKind } from '
 import { endsFault } from '../runs'
 import { TIMING } from './capture'
 import { between, cause, kindOf, noCause, type Case, type Finding, type Member } from './finding'
-import { isError, isOfClient, isOwn, type Line } from './lines'
+import { isError, isOfClient, isOwn, wasOutlived, type Line } from './lines'
 import { COMMON_ERRORS, NETWORK_KINDS, systemErrorOf } from './system-errors'
 
 interface Reason {
@@ -78,6 +78,7 @@ export function withLoggedReason(found: readonly Finding[], members: readonly Me
   const [best] = members
     .filter((member) => hasFailed(member) || (incident.isFromFiles && incident.nodeIds.includes(member.nodeId)))
     .flatMap((member) => reasonsOf(member, fromMs, untilMs))
+    .filter(({ line }) => rootKind !== 'crashed' || !wasOutlived(line, root))
     .filter((each) => rootKind !== 'bad-setting' || UNUSABLE_VALUES.includes(each.kind))
     .filter((each) => (hasFailed(each.member) ? mayBeFatal(each) : !isOver(each)))
     .sort((one, other) => rankOf(one) - rankOf(other) || one.line.atMs - other.line.atMs)

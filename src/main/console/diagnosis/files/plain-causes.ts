@@ -3,7 +3,7 @@ import { rootCauseOf, type CauseLink, type Diagnosis } from '#contract/diagnosis
 import { causeByKind } from '#core/observe/causes'
 import { TIMING } from '../causes/capture'
 import { between, byTime, kindOf, type Finding } from '../causes/finding'
-import { namesFault, type Line } from '../causes/lines'
+import { namesFault, wasOutlived, type Line } from '../causes/lines'
 import { adviceOf, sentenceOf } from '../causes/sentence'
 import type { Course } from '../past/events'
 import { findingOf } from '../past/timeline'
@@ -44,7 +44,7 @@ export function faultOfBurst(burst: Burst, diagnosis: Diagnosis, courses: readon
   if (root && !isEnding(root.kind)) return []
   const faults = lines.filter(namesFault)
   const line =
-    faults.find(({ kind, atMs }) => !isEnding(kind) && atMs <= (root?.atMs ?? Infinity)) ??
+    faults.find((each) => !isEnding(each.kind) && each.atMs <= (root?.atMs ?? Infinity) && !wasOutlived(each, root)) ??
     (root ? undefined : (faults[0] ?? lines.find(({ kind }) => kind === 'no-candidate')))
   const member = courses.find((each) => each.member.nodeId === line?.nodeId)?.member
   const finding = line && member && findingOf(line, member)

@@ -120,6 +120,8 @@ export function courseOf(member: Witness, promotions: readonly Promotion[]): Cou
     if (kind === 'quorum-lost') return state !== 'stopping' && state !== 'down'
     if (kind === 'promoted') return line.kind !== 'promoted' || promoted.has(line)
     const last = events.at(-1)
+    // A replica's attempts to reconnect belong to the loss before them.
+    if (line.isOfSource && events.findLast((each) => each.kind !== 'follows')?.kind === 'peer-lost') return false
     const isEcho = last?.kind === kind && last.parameters.peer === parameters.peer
     if (ECHOED.includes(kind)) return !isEcho || line.atMs - last.line.atMs > TIMING.slackMs
     if (!RESTATEMENTS.includes(kind)) return true

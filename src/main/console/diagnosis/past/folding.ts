@@ -47,7 +47,7 @@ export function folded(events: readonly Foldable[]): LoggedEvent[] {
   for (let at = 0; at < distinct.length;) {
     const cycle = cycleAt(distinct, at)
     const byShape = [...Map.groupBy(cycle, shapeOf).values()]
-    const isCycle = (byShape[0]?.length ?? 0) >= CYCLE.roundsMin
+    const isCycle = byShape.every((alike) => alike.length >= CYCLE.roundsMin)
     rows.push(...(isCycle ? byShape.map((alike) => alike.reduce(joined)) : cycle.slice(0, 1)))
     at += isCycle ? cycle.length : 1
   }

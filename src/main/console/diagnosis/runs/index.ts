@@ -117,9 +117,19 @@ class Follower {
     const mayBeOwn =
       line.isSystemError ??
       (line.pid !== null && line.pid === this.#run.readyLines.at(-1)?.pid && line.severity !== 'fatal')
-    if (this.#isUp(line) && mayBeOwn) return this.#exitsAfter(line, at)
-    const announcement = this.#lines.slice(at, at + NEAR_LINES).find(({ kind }) => kind === 'starting')
-    return isError(line) || line.severity === null || (announcement?.atMs ?? Infinity) > line.atMs + slackMs
+    const refusesToo = (each: Line): boolean => prevents(each) === 'start' && !each.isSystemError && each !== line
+    if (this.#isUp(line) && mayBeOwn)
+      return (
+        this.#exitsAfter(line, at) ||
+        (!!line.isSystemError && burstAt(at, this.#member, this.#isReady).lines.some(refusesToo))
+      )
+    if (isError(line) || line.severity === null) return true
+    // A warning may precede the announcement of its start, or an end for another reason.
+    const next = this.#lines
+      .slice(at + 1, at + NEAR_LINES)
+      .find((each) => each.kind === 'starting' || each.severity === 'fatal')
+    const afterMs = (next?.atMs ?? Infinity) - line.atMs
+    return next?.kind === 'starting' ? afterMs > slackMs : afterMs <= slackMs || afterMs > togetherMs
   }
 
   /** True if neither the log nor a poll suggests that the process has ended by the time of the line. */

@@ -3,7 +3,7 @@ import { withoutNumbers } from '#contract/logs'
 import { speaksOfFailure } from '#core/evidence'
 import { TIMING } from '../causes/capture'
 import { between } from '../causes/finding'
-import { isError, isOfClient, isOwn, isServers, isAdvice, isUsual, type Line } from '../causes/lines'
+import { isError, isOfClient, isOwn, isServers, isAdvice, isUsual, wasOutlived, type Line } from '../causes/lines'
 import { endsProcess, isClean, isComplaint, isExit, isReason, isStopRequest, prevents, type Evidence } from './run'
 
 const { slackMs, togetherMs } = TIMING
@@ -71,14 +71,15 @@ export function failureOf(attempt: Attempt, member: Evidence): { readonly reason
   const own = logged.filter((line) => isServers(line, member.table) && !isOfClient(line) && line.kind !== 'routine')
   const last = own.findLast((line) => !line.isTimeEstimated) ?? own.at(-1)
   const end = logged.find(endsProcess)
+  const fatal = own.find((line) => line.severity === 'fatal' && line.kind !== 'peer-lost')
+  const standing = logged.filter((line) => !wasOutlived(line, fatal ?? own.find(endsProcess)))
   // What is otherwise a detail of a later line stands alone if the start ends with it.
-  const refusal = logged.find(
+  const refusal = standing.find(
     (line) => prevents(line) === 'start' && (!line.isDetail || (line === last && line.severity === 'fatal')),
   )
   const fault = logged.find((line) => isReason(line) && (isError(line) || line === last || line === end))
-  const stopper = refusal ?? logged.find((line) => isReason(line) && prevents(line) === 'running')
+  const stopper = refusal ?? standing.find((line) => isReason(line) && prevents(line) === 'running')
   if (stopper) return { reason: stopper }
-  const fatal = own.find((line) => line.severity === 'fatal' && line.kind !== 'peer-lost')
   const complains = (line: Line): boolean => line.kind !== 'starting' && speaksOfFailure(line) && !isAdvice(line)
   const state = stateAtLastReading(attempt, member)
   const hasLastWords = last !== undefined && (isError(last) || complains(last))

@@ -28,7 +28,7 @@ export const EXPLAINED: readonly LineRule[] = [
   ],
   [
     'not-initialized',
-    /data directory "[^"]*" does not exist|"[^"]*" is not a valid data directory|postgres: could not (find the database system|access the server configuration file)/,
+    /data directory "[^"]*" does not exist|"[^"]*" is not a valid data directory|pg_ctl: directory "[^"]*" is not a database cluster directory|postgres: could not (find the database system|access the server configuration file)/,
   ],
   [
     'not-empty',

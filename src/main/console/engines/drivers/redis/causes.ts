@@ -32,7 +32,7 @@ export const CAUSES: CauseTable = {
     ['corrupt', /(Bad file format reading the append only|Wrong (RDB checksum|signature trying)|Short read or OOM)/],
     ['no-memory', /(Out Of Memory allocating|Can't (save|rewrite)[^:]*: fork: Cannot allocate memory)/],
     ['slow-disk', /Asynchronous AOF fsync is taking too long/],
-    ['buffer-limit', /Client id=\d+ .* flags=S .* for overcoming of output buffer limits/],
+    ['buffer-limit', /Client (id=\d+ )?addr=.* flags=S\w* .* for overcoming of output buffer limits/],
     [
       'login-refused',
       /(Unable to AUTH to (MASTER|PRIMARY)|(MASTER|PRIMARY) aborted replication with an error: NOAUTH)/,
