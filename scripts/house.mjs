@@ -58,6 +58,25 @@ function circles() {
   return found
 }
 
+const isInDiagnosis = (file) => file.startsWith('src/main/console/diagnosis/')
+/** Lines that were copied with a member's data are removed before its runs are followed. */
+const followsRuns = (file) => /diagnosis\/(runs\/|causes\/copies\.ts)/.test(file)
+
+/** From evidence to the next step. */
+const PATH = /console\/(diagnosis\/(runs|causes|past|files)\/|alerting\/(incidents|catch-up|logged|log-files))/
+const BRANCH = /\b(?:if|for|while) \(|\bcase |&&|\|\||\?\?|(?:^| )\? /gm
+
+function sizeOfPath() {
+  const code = files.filter((file) => PATH.test(file)).map((file) => texts.get(file))
+  const sum = (count) => code.reduce((total, text) => total + count(text), 0)
+  const withoutComments = (text) => text.replace(/\/\*[^]*?\*\/|^\s*\/\/.*/gm, '')
+  const [lines, branches] = [
+    sum((text) => text.split('\n').length - 1),
+    sum((text) => withoutComments(text).match(BRANCH)?.length ?? 0),
+  ]
+  return `${code.length} files, ${lines} lines, ${branches} branches`
+}
+
 const held = [
   [
     'comparisons with the name of a protocol or engine',
@@ -69,7 +88,13 @@ const held = [
   // The formatter wraps code, but not comments.
   ['comments wider than 120 columns', 0, matches(/^(?=.{121})\s*(\/\/|\/?\*|<!--)/g)],
   ['circles of imports', 0, circles()],
+  [
+    'tests for the line of a start outside diagnosis/runs',
+    3,
+    matches(/kind [!=]== '(starting|ready)'/g, (file) => isInDiagnosis(file) && !followsRuns(file)),
+  ],
 ]
+console.log(`  from evidence to the next step: ${sizeOfPath()}`)
 for (const [figure, most, places] of held) {
   const isHeld = places.length <= most
   console.log(`${isHeld ? '✓' : '✗'} ${figure}: ${places.length}, at most ${most}`)

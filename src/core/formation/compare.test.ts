@@ -65,6 +65,16 @@ describe('a mismatch', () => {
       { kind: 'not-listening', found: '10.0.0.1:71' },
     ],
     [
+      'a listener on another port, beside a port of the member that is right',
+      {
+        1: {
+          declares: { ports: [port('10.0.0.1:70'), { ...port('10.0.0.1:80'), purpose: 'management' }] },
+          sees: { listeners: ['10.0.0.1:71', '10.0.0.1:80'].map((each) => ({ ...at(each), isOwn: true })) },
+        },
+      },
+      { kind: 'not-listening', found: '10.0.0.1:71' },
+    ],
+    [
       'a name that only its own host takes for loopback',
       (n) =>
         n === 1

@@ -1,7 +1,7 @@
 /** Is each advertised address usable by peers and listened on, and do connections to it hang? */
 import { accepts, formatAddress, isLoopback, staysOnHost } from './addresses'
 import type { Address, AdvertisedPort } from './declaration'
-import type { Outcome, Participant } from './evidence'
+import type { Listener, Outcome, Participant } from './evidence'
 import {
   addressOf,
   areApart,
@@ -75,8 +75,9 @@ function checkListener({ caller, owner, port, address }: Route, ips: readonly st
   if (onPort.some(({ host }) => ips.some((ip) => accepts(host, ip)))) return undefined
   if (port.host === null && isLocalOnly && !areApart(caller, owner)) return undefined
   if (port.purpose === 'transfer' && onPort.length === 0) return undefined
-  // A process without any listener may still be starting.
-  const found = onPort.length > 0 ? onPort : network.listeners.filter((each) => each.isOwn)
+  // A process without any listener may still be starting. Its other advertised ports tell nothing of this one.
+  const isUndeclared = (each: Listener): boolean => portsOf(owner).every((own) => own.port !== each.port)
+  const found = onPort.length > 0 ? onPort : network.listeners.filter((each) => each.isOwn && isUndeclared(each))
   if (found.length === 0 || owner.isRunning !== true) return { memberId, lacks: 'listener' }
   const values = { declared: formatAddress(address), found: found.map(formatAddress).sort().join(', ') }
   return { kind: 'not-listening', memberId, ...values, setting: port.listenSetting }

@@ -41,6 +41,19 @@ it.each([
   expect(JSON.stringify(digests).includes('PANIC')).toBe(!isTruncated)
 })
 
+it('keeps an old and rare message when the variants of others do not fit', () => {
+  const digester = new Digester()
+  digester.beginFile('a.log', 'a')
+  digester.write('2026-03-01 12:00:00 election succeeded\n')
+  for (let count = 0; count < 5_000; count++) {
+    const [table, filter] = [wordOf(count % 100), `${wordOf(count)} `.repeat(400)]
+    digester.write(`2026-03-01 12:00:01 slow query on ${table} with a filter of ${filter}\n`)
+  }
+  const digests = digester.finish()
+  expect(digests).toMatchObject([{ isTruncated: true }])
+  expect(digests[0].entries[0].text).toContain('election succeeded')
+})
+
 it('makes one digest of many rotations, in their order', () => {
   const digester = new Digester()
   const lines = Array.from({ length: 20 }, (_, at) => `2026-03-01 12:00:${10 + at} LOG:  line`)

@@ -59,6 +59,8 @@ interface Shape {
   /** `previous` is the entry before the run, which may be the last sign of life before a crash. */
   runs: (Run<Entry> & { readonly previous?: Entry | undefined })[]
   isFolded: boolean
+  /** The hash of its opening words. */
+  readonly opening: number
 }
 
 interface Member {
@@ -99,6 +101,8 @@ const ENTRY_OVERHEAD_BYTES = 80
 const FOLD_EVERY_BYTES = 12_000_000
 const RUNS_MAX = [128, 32, 8, 2]
 const VARIANTS_MAX = 100
+/** With more variants than this, a message is one that quotes statements or documents. */
+const FEW_VARIANTS = 4
 const HASHED = { characters: 400, words: 40, openingWords: 6, openingWordsInJson: 12 }
 const INDENTED = /^(?! {4}[\d-]{10}T)[ \t]/
 const DETAIL = /\b(?:DETAIL|HINT|STATEMENT|CONTEXT): {2}/
@@ -135,7 +139,7 @@ function shapeOf({ shapes, variants }: Member, { entry: { text }, start, hash }:
   const count = variants.get(opening) ?? 0
   variants.set(opening, count + 1)
   const key = count < VARIANTS_MAX ? hash : opening
-  const shape = shapes.get(key) ?? { runs: [], isFolded: false }
+  const shape = shapes.get(key) ?? { runs: [], isFolded: false, opening }
   shapes.set(key, shape)
   return shape
 }
@@ -175,11 +179,22 @@ function keptOf({ shapes }: Member): Map<Entry, Weight> {
   return weights
 }
 
+/** Returns the shapes whose opening words many others share. */
+function variedOf({ shapes }: Member): [number, Shape][] {
+  const counts = new Map<number, number>()
+  for (const { opening } of shapes.values()) counts.set(opening, (counts.get(opening) ?? 0) + 1)
+  return [...shapes].filter(([, { opening }]) => (counts.get(opening) ?? 0) > FEW_VARIANTS)
+}
+
 function append(whole: Member, part: Member): void {
   for (const entry of keptOf(part).keys()) entry.index += whole.lineCount
-  for (const [key, { runs, isFolded }] of part.shapes) {
+  for (const [key, { runs, isFolded, opening }] of part.shapes) {
     const known = whole.shapes.get(key)
-    whole.shapes.set(key, { runs: [...(known?.runs ?? []), ...runs], isFolded: isFolded || known?.isFolded === true })
+    whole.shapes.set(key, {
+      runs: [...(known?.runs ?? []), ...runs],
+      isFolded: isFolded || known?.isFolded === true,
+      opening,
+    })
   }
   whole.laterFiles.push(part.file, ...part.laterFiles)
   whole.lineCount += part.lineCount
@@ -383,10 +398,14 @@ export class Digester {
     while (!this.#fits())
   }
 
+  /** The variants of one message give way first, since a start or a promotion has none. */
   #dropOldestShapes(): void {
-    const member = this.#members.reduce((most, each) => (each.shapes.size > most.shapes.size ? each : most))
+    const hasVaried = this.#members.some((each) => variedOf(each).length > 0)
+    const [member, shapes] = this.#members
+      .map((each) => [each, hasVaried ? variedOf(each) : [...each.shapes]] as const)
+      .reduce((most, each) => (each[1].length > most[1].length ? each : most))
     const lastIndexOf = ({ runs }: Shape): number => runs.at(-1)?.last.index ?? 0
-    const byAge = [...member.shapes].sort(([, one], [, other]) => lastIndexOf(one) - lastIndexOf(other))
+    const byAge = shapes.sort(([, one], [, other]) => lastIndexOf(one) - lastIndexOf(other))
     for (const [key] of byAge.slice(0, Math.ceil(byAge.length / 2))) member.shapes.delete(key)
     for (const [opening, count] of member.variants) if (count < VARIANTS_MAX) member.variants.delete(opening)
     member.isTruncated = true

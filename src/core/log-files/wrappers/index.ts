@@ -21,6 +21,7 @@ const COLOURS = new RegExp(String.raw`\x1b\[[\d;]*[mK]|[\0\uFEFF]+`, 'g')
 /** A tool's own remark, or a pasted command. */
 const REMARK =
   /^(?:-- (?:Boot|Reboot|Logs begin|Journal begins|No entries)|░░|Attaching to |Defaulted container |\$ |[+-] \S+ › |--$|```)/
+const FENCE = /^ *```\w* *$/
 /** As `head` and `tail` announce each of several files. */
 const SECTION = /^==> (.{1,300}) <==$/
 
@@ -120,6 +121,7 @@ export class Unwrapper {
   }
 
   #add(whole: string): void {
+    if (this.#lineCount === 0 && FENCE.test(whole)) return
     // A paste may be indented as a whole, or begin with Markdown's mark of code or a quotation mark.
     if (this.#lineCount === 0) this.#indent = /^ *`*(?:["“](?=\d))?/.exec(whole)?.[0] ?? ''
     const line = this.#indent && whole.startsWith(this.#indent) ? whole.slice(this.#indent.length) : whole

@@ -79,7 +79,7 @@ export type RecordedLoss = v.InferOutput<typeof loss>
 const writeStop = v.object({
   /** `estimate`: an earlier release has stored only how long it lasted. */
   source: v.picklist(['poll', 'log', 'estimate']),
-  /** `failing`: neither a missing leader nor a refusal explains it. From a log, it counts only if the polls confirm it. */
+  /** `failing`: no missing leader or refusal explains it. From a log, it counts only if the polls confirm it. */
   why: v.picklist(['no-leader', 'refused', 'failing']),
   reason: v.exactOptional(sentence),
   /** Only some clients, groups or objects were affected. */
@@ -120,7 +120,7 @@ const past = v.object({
 
 export const accountSchema = v.object({
   clusterId: v.string(),
-  /** `gap`: only the evidence on unobserved time has shown it. `files`: log files, which claim nothing of the present. */
+  /** `gap`: only the evidence on unobserved time has shown it. `files` claim nothing of the present. */
   source: v.picklist(['polls', 'gap', 'files']),
   sinceMs: number,
   untilMs: v.nullable(number),

@@ -158,3 +158,87 @@ describe('a crash recovery', { timeout: 60_000 }, () => {
     expect(stepsOf(await reportOf({ a }))).not.toContain('await-recovery')
   })
 })
+
+describe('the line that has ended a process', { timeout: 60_000 }, () => {
+  const causeIn = async (lines: readonly string[]) =>
+    (await reportOf({ a: lines })).incidents[0]?.incident.judgement.cause?.kind
+  const LOCKED = 'warn|db file is flocked by another process, or taking too long'
+  const START: Log = [[0, 'info|starting an etcd server']]
+
+  test.each([
+    ['in a start', START],
+    ['in an excerpt', []],
+  ])('outranks a warning that it outlived, %s', async (_, start) => {
+    expect(await causeIn(etcd([...start, [10, LOCKED]]))).toBe('data-in-use')
+    expect(await causeIn(etcd([...start, [10, LOCKED], [17, 'fatal|panic: runtime error: nil pointer']]))).toBe(
+      'crashed',
+    )
+  })
+
+  const PURGED = `2026-05-02  8:00:00 12 [ERROR] Slave I/O: Got fatal error 1236 from master when reading data from binary log: 'Could not find first log file name in binary log index file'`
+  const OF_MONGODB = '2026-05-02T08:00:00.000+0000'
+
+  test.each([
+    ['not-initialized', ['pg_ctl: directory "/data" is not a database cluster directory']],
+    ['log-removed', ['```text', `"${PURGED}"`, '```']],
+    [
+      'buffer-limit',
+      redis([
+        [0, '# Client addr=192.0.2.2:5 fd=8 flags=S db=0 cmd=psync closed for overcoming of output buffer limits.'],
+      ]),
+    ],
+    [
+      'no-permission',
+      [
+        `${OF_MONGODB} E STORAGE  [initandlisten] WiredTiger error (1) /data/db/WiredTiger.wt: open: Operation not permitted`,
+        `${OF_MONGODB} W STORAGE  [initandlisten] Failed to start up WiredTiger under any compatibility version. This may be due to an unsupported upgrade.`,
+      ],
+    ],
+  ])('gives the cause %s in a paste', async (kind, lines) => {
+    expect(await causeIn(lines)).toBe(kind)
+  })
+})
+
+describe('a Redis primary that is killed twice', { timeout: 60_000 }, () => {
+  const start = (second: number, ...loaded: Log): Log => [
+    [second, '* oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo'],
+    ...loaded,
+    [second + 0.1, '* Ready to accept connections tcp'],
+    [second + 1, '* Starting BGSAVE for SYNC with target: replicas sockets'],
+    [second + 6, '* Synchronization with replica 192.0.2.2:6379 succeeded'],
+  ]
+  const loses = (second: number): Log => [
+    [second, '* Connection with master lost.'],
+    ...repeated('# Error condition on socket for SYNC: Connection refused', second + 1, second + 4, 1),
+  ]
+  const copies = (second: number): Log => [
+    [second, '* MASTER <-> REPLICA sync: Flushing old data'],
+    [second + 0.1, '* MASTER <-> REPLICA sync: Finished with success'],
+  ]
+  const files = {
+    a: redis([...start(0), ...start(205), ...start(290, [290.05, '* DB loaded from disk: 0.001 seconds'])]),
+    b: redis([
+      [0, '* Connecting to MASTER 192.0.2.1:6379'],
+      ...copies(6),
+      ...loses(200),
+      ...copies(211),
+      ...loses(285),
+      ...copies(296),
+    ]),
+  }
+
+  test('has lost its data at the first time, whatever it loads at the second', async () => {
+    expect((await reportOf(files)).incidents).toMatchObject([
+      { incident: { judgement: { lostWrites: { verdict: 'lost' } } } },
+    ])
+  })
+
+  test('has a row for each start, and its replica one for each lost connection', async () => {
+    const { events } = (await reportOf(files)).timeline
+    const countsOf = (kind: string): number[] => events.flatMap((each) => (each.kind === kind ? each.count : []))
+    expect([countsOf('started'), countsOf('peer-lost')]).toEqual([
+      [1, 1, 1],
+      [1, 1],
+    ])
+  })
+})

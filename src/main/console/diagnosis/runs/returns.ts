@@ -1,4 +1,4 @@
-/** Shows that a server runs, although its log lacks the line: it may be cut or filtered, or of an unknown version. Pure. */
+/** Shows that a server runs, although its log lacks the line: it may be cut, filtered, or of another version. Pure. */
 import { speaksOfFailure } from '#core/evidence'
 import { causeByKind } from '#core/observe/causes'
 import { TIMING } from '../causes/capture'

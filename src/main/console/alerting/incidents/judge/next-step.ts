@@ -314,7 +314,7 @@ function recordedStep(record: Account): NextStep {
   return symptomStep(record, { code, nodeIds, advice, parameters: {}, isEffect: false, stopsWrites: false })
 }
 
-/** The end of a file is no end of the fault, so its remedy still holds. No page can show a cluster that is not attached. */
+/** The end of a file is no end of the fault, so its remedy still holds. No page shows such a cluster. */
 function stepForFiles(record: Account): Proposal {
   const { diagnosis } = record
   const cause = rootCauseOf(diagnosis) ?? diagnosis?.chain.find(({ kind }) => causeByKind(kind)?.repair)
