@@ -39,11 +39,18 @@ export const hostsOf = (tape: Tape): string[] => [
   ...new Set(Object.values(clustersOf(tape)[0]?.members ?? {}).map(({ service }) => service.host)),
 ]
 
-/** Returns the logs of the first cluster, which has the fault. */
-export const logsOf = (tape: Tape): Log[] =>
-  hostsOf(tape).flatMap((host) =>
-    Object.entries(tape.logs[host] ?? {}).flatMap(([file, lines]) => (lines.length > 0 ? { host, file, lines } : [])),
+/** Returns the logs of the first cluster, which has the fault. Another on its hosts fails in its own way. */
+export function logsOf(tape: Tape): Log[] {
+  const [own = [], ...others] = clustersOf(tape).map(({ members }) =>
+    Object.values(members).flatMap(({ service }) => service.logFiles ?? []),
   )
+  const isOwn = (file: string): boolean => own.includes(file) || !others.flat().includes(file)
+  return hostsOf(tape).flatMap((host) =>
+    Object.entries(tape.logs[host] ?? {}).flatMap(([file, lines]) =>
+      lines.length > 0 && isOwn(file) ? { host, file, lines } : [],
+    ),
+  )
+}
 
 /** Replaces or adds a log. Null removes it. */
 export function withLog(tape: Tape, { host, file }: Omit<Log, 'lines'>, lines: readonly LogLine[] | null): Tape {

@@ -166,13 +166,11 @@ describe('the line that has ended a process', { timeout: 60_000 }, () => {
   const START: Log = [[0, 'info|starting an etcd server']]
 
   test.each([
-    ['in a start', START],
-    ['in an excerpt', []],
-  ])('outranks a warning that it outlived, %s', async (_, start) => {
+    ['in a start', START, 'start-failed'],
+    ['in an excerpt', [], 'crashed'],
+  ])('outranks a warning that it outlived, %s', async (_, start, kind) => {
     expect(await causeIn(etcd([...start, [10, LOCKED]]))).toBe('data-in-use')
-    expect(await causeIn(etcd([...start, [10, LOCKED], [17, 'fatal|panic: runtime error: nil pointer']]))).toBe(
-      'crashed',
-    )
+    expect(await causeIn(etcd([...start, [10, LOCKED], [17, 'fatal|panic: runtime error: nil pointer']]))).toBe(kind)
   })
 
   const PURGED = `2026-05-02  8:00:00 12 [ERROR] Slave I/O: Got fatal error 1236 from master when reading data from binary log: 'Could not find first log file name in binary log index file'`

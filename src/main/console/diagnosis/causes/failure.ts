@@ -248,8 +248,7 @@ function failedStart(failure: Failure, end: Finding | undefined): Finding | unde
   const among = (kinds: readonly LoggedKind[]): Finding[] =>
     reasons.flatMap((reason) => findingOf(kinds, reason, member, whileDown) ?? [])
   return (
-    among(START_FAILURES)[0] ??
-    (hasEnded ? (among([...FATAL_FAULTS, 'crashed'])[0] ?? firstFailedStart(failure)?.finding) : undefined)
+    among(START_FAILURES)[0] ?? (hasEnded ? (among(FATAL_FAULTS)[0] ?? firstFailedStart(failure)?.finding) : undefined)
   )
 }
 
@@ -287,7 +286,9 @@ export function explainFailure(member: Member, onset: Onset): Finding[] {
   const isManagersDoing =
     end.key === 'stopped' &&
     between(failure.lines, end.atMs - shutdownMs, end.atMs + slackMs).some(({ kind, by }) => kind === 'demoted' && by)
-  if (isManagersDoing) return start ? [start] : []
+  // A requested stop is no cause of mere errors in a file.
+  const isBystander = end.key === 'stopped' && onset.isFromFiles && member.downtime === null
+  if (isManagersDoing || isBystander) return start ? [start] : []
   // Nobody saw this process end, so the reason that keeps it down outranks a guess.
   if (start && end.key === 'killed.silently' && member.downtime === null) return [start]
   if (start === undefined || start.key === end.key) return [end, ...heldShutdown(failure)]

@@ -87,9 +87,11 @@ export const namesFault = ({ kind, isDetail }: Line): boolean =>
 export const isAdvice = ({ message }: LogEntry): boolean =>
   /^WARNING\b|\b(?:may|might) (?:fail|cause|lead to|result in)\b/.test(message)
 
-/** True for a mere warning after which the process went on for a while, and so did not end with `end` because of it. */
-export const wasOutlived = (line: LogEntry, end: Pick<LogEntry, 'atMs'> | undefined): boolean =>
-  line.severity !== null && !isError(line) && line.atMs < (end?.atMs ?? 0) - TIMING.slackMs
+/** True for a mere warning after which its process went on for a while, and then gave up with another of `lines`. */
+export function wasOutlived(line: Line, lines: readonly Line[]): boolean {
+  const end = lines.find((each) => each.atMs >= line.atMs && (each.severity === 'fatal' || each.kind === 'crashed'))
+  return line.severity !== null && !isError(line) && line.atMs < (end?.atMs ?? 0) - TIMING.slackMs
+}
 
 const anchored = new WeakMap<RegExp, RegExp>()
 

@@ -2,7 +2,7 @@
 import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
 import { errorFieldsOf } from '#core/evidence'
 import { causeByKind, FAULTS, OUTCOMES, START_FAILURES, type LoggedKind } from '#core/observe/causes'
-import { endsFault } from '../runs'
+import { endsFault, runAt } from '../runs'
 import { TIMING } from './capture'
 import { between, cause, kindOf, noCause, type Case, type Finding, type Member } from './finding'
 import { isError, isOfClient, isOwn, wasOutlived, type Line } from './lines'
@@ -50,6 +50,7 @@ const isOver = ({ kind, line, member: { lines } }: Reason): boolean =>
 /** What a member merely warns of does not end its process. */
 const mayBeFatal = ({ kind, line, member }: Reason): boolean =>
   kind !== 'peer-unreachable' &&
+  !wasOutlived(line, runAt(member, line.atMs)?.lines ?? []) &&
   (isError(line) || line.severity === null || !!causeByKind(kind)?.prevents || line === member.lines.at(-1))
 
 /** Lower ranks say more: a fault before what it has made fail, and an error before a warning. */
@@ -78,7 +79,6 @@ export function withLoggedReason(found: readonly Finding[], members: readonly Me
   const [best] = members
     .filter((member) => hasFailed(member) || (incident.isFromFiles && incident.nodeIds.includes(member.nodeId)))
     .flatMap((member) => reasonsOf(member, fromMs, untilMs))
-    .filter(({ line }) => rootKind !== 'crashed' || !wasOutlived(line, root))
     .filter((each) => rootKind !== 'bad-setting' || UNUSABLE_VALUES.includes(each.kind))
     .filter((each) => (hasFailed(each.member) ? mayBeFatal(each) : !isOver(each)))
     .sort((one, other) => rankOf(one) - rankOf(other) || one.line.atMs - other.line.atMs)

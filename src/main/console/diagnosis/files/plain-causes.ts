@@ -44,7 +44,7 @@ export function faultOfBurst(burst: Burst, diagnosis: Diagnosis, courses: readon
   if (root && !isEnding(root.kind)) return []
   const faults = lines.filter(namesFault)
   const line =
-    faults.find((each) => !isEnding(each.kind) && each.atMs <= (root?.atMs ?? Infinity) && !wasOutlived(each, root)) ??
+    faults.find((each) => !isEnding(each.kind) && each.atMs <= (root?.atMs ?? Infinity) && !wasOutlived(each, lines)) ??
     (root ? undefined : (faults[0] ?? lines.find(({ kind }) => kind === 'no-candidate')))
   const member = courses.find((each) => each.member.nodeId === line?.nodeId)?.member
   const finding = line && member && findingOf(line, member)

@@ -210,11 +210,16 @@ class Follower {
   }
 
   /** A process may warn about its settings just before it announces its start. Returns the index of its first line. */
-  #firstOfStart({ atMs, pid }: Line, at: number): number {
+  #firstOfStart({ atMs, pid, kind }: Line, at: number): number {
+    if (kind === 'recovery') return at
+    // What was logged until a poll failed is the previous process's.
+    const downAtMs = this.#member.downtime?.downAtMs ?? Infinity
+    const fromMs = Math.max(atMs - slackMs, downAtMs < atMs ? downAtMs + 1 : 0)
     const isPreamble = (line: Line | undefined): boolean =>
-      line?.kind === null && line.pid === pid && line.severity !== null && !isError(line) && atMs - line.atMs <= slackMs
+      line?.kind === null && line.pid === pid && line.severity !== null && !isError(line) && line.atMs >= fromMs
     let first = at
-    while (first > this.#run.from + 1 && isPreamble(this.#lines[first - 1])) first -= 1
+    // Only the first run may be left without a line.
+    while (first > this.#run.from + Math.sign(this.#earlier.length) && isPreamble(this.#lines[first - 1])) first -= 1
     return first
   }
 }

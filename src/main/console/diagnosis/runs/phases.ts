@@ -31,20 +31,20 @@ export const phasedLinesOf = (member: Evidence): PhasedLine[] => runsOf(member).
 
 export const isOrderly = ({ phase }: PhasedLine): boolean => phase === 'starting' || phase === 'stopping'
 
-/** Returns the periods from an orderly stop to the end of the next start, if that succeeded. */
+/** Returns the periods from an orderly stop to the end of the next start, unless that failed or was held up. */
 export const restartsOf = (member: Evidence): Period[] =>
   runsOf(member).flatMap(({ end }, at, all) => {
-    const [ready] = all[at + 1]?.readyLines ?? []
-    return end?.how === 'requested' && end.request && end.line && ready
-      ? { sinceMs: end.request.atMs, untilMs: ready.atMs }
-      : []
+    const { start, readyLines: [ready] = [] } = all[at + 1] ?? {}
+    if (end?.how !== 'requested' || !end.request || !end.line || !start || !ready) return []
+    return ready.atMs - start.line.atMs <= TIMING.shutdownMs ? { sinceMs: end.request.atMs, untilMs: ready.atMs } : []
   })
 
 /** Leaves out failed starts, and the last words before any end that nobody requested. */
 export const healthyLinesOf = (member: Evidence): PhasedLine[] =>
-  runsOf(member).flatMap((run) => {
+  runsOf(member).flatMap((run, at, all) => {
     const lines = phasesOf(run)
-    const isUnrequested = run.end !== null && !lines.some(({ phase }) => phase === 'stopping')
+    const isUnrequested =
+      (run.end?.line ?? all[at + 1]) !== undefined && !lines.some(({ phase }) => phase === 'stopping')
     const endMs = isUnrequested ? (lines.findLast(({ phase }) => phase === 'running')?.atMs ?? 0) : Infinity
     return lines.filter(
       (line) => isOrderly(line) || (line.phase === 'running' && line.atMs < endMs - TIMING.togetherMs),

@@ -54,13 +54,9 @@ export function burstAt(at: number, { lines }: Evidence, isReady: (line: Line) =
 }
 
 /** Returns what the host says of the process of the last start, unless a poll has had a response since. */
-function stateAtLastReading({ lines: [first], next }: Attempt, member: Evidence): 'absent' | 'unknown' | 'running' {
-  const { downtime, after, hostStates, readAtMs } = member
-  if (next !== 'nothing' || downtime?.isOver || after?.reachability === 'ok') return 'running'
-  const state = hostStates.at(-1)?.process ?? 'unknown'
-  if (state !== 'absent') return state === 'unknown' ? state : 'running'
-  // The host may have been read just before the start.
-  return (first?.atMs ?? 0) < (readAtMs ?? 0) - slackMs ? state : 'unknown'
+function stateAtLastReading({ next }: Attempt, { downtime, after, hostStates }: Evidence): string {
+  const isBack = next !== 'nothing' || downtime?.isOver === true || after?.reachability === 'ok'
+  return isBack ? 'running' : (hostStates.at(-1)?.process ?? 'unknown')
 }
 
 /** Returns undefined unless the start has failed. Errors alone prove nothing, since a start may get over them. */
@@ -72,7 +68,7 @@ export function failureOf(attempt: Attempt, member: Evidence): { readonly reason
   const last = own.findLast((line) => !line.isTimeEstimated) ?? own.at(-1)
   const end = logged.find(endsProcess)
   const fatal = own.find((line) => line.severity === 'fatal' && line.kind !== 'peer-lost')
-  const standing = logged.filter((line) => !wasOutlived(line, fatal ?? own.find(endsProcess)))
+  const standing = logged.filter((line) => !wasOutlived(line, own))
   // What is otherwise a detail of a later line stands alone if the start ends with it.
   const refusal = standing.find(
     (line) => prevents(line) === 'start' && (!line.isDetail || (line === last && line.severity === 'fatal')),
@@ -80,16 +76,19 @@ export function failureOf(attempt: Attempt, member: Evidence): { readonly reason
   const fault = logged.find((line) => isReason(line) && (isError(line) || line === last || line === end))
   const stopper = refusal ?? standing.find((line) => isReason(line) && prevents(line) === 'running')
   if (stopper) return { reason: stopper }
-  const complains = (line: Line): boolean => line.kind !== 'starting' && speaksOfFailure(line) && !isAdvice(line)
+  const complains = (line: Line): boolean =>
+    (line.kind === null || isReason(line)) && speaksOfFailure(line) && !isAdvice(line)
   const state = stateAtLastReading(attempt, member)
-  const hasLastWords = last !== undefined && (isError(last) || complains(last))
+  const hasLastWords = last !== undefined && (isError(last) || (last.severity !== 'info' && complains(last)))
   const isGone = attempt.next === 'retry' || state === 'absent' || (state === 'unknown' && hasLastWords)
   if (!isGone && (end ?? fatal) === undefined) return undefined
   const abort = end && !isClean(end) && (isError(end) || !isOwn(end) || !end.isLast) ? end : undefined
   const reason =
     fault ?? own.find(isComplaint) ?? fatal ?? (end && !abort ? undefined : own.findLast(complains)) ?? abort
-  // A start that ends without an error was a run for maintenance.
-  return reason === undefined && end !== undefined ? undefined : { reason }
+  if (reason) return { reason }
+  // A start that ends without an error was a run for maintenance. The host may have been read just before the start.
+  const isRecent = attempt.next !== 'retry' && (attempt.lines[0]?.atMs ?? 0) >= (member.readAtMs ?? 0) - slackMs
+  return end || isRecent ? undefined : { reason }
 }
 
 /** Returns the line with which a start tells how the previous process ended. `lines` begin with that start. */
