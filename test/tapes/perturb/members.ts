@@ -44,10 +44,11 @@ export function logsOf(tape: Tape): Log[] {
   const [own = [], ...others] = clustersOf(tape).map(({ members }) =>
     Object.values(members).flatMap(({ service }) => service.logFiles ?? []),
   )
-  const isOwn = (file: string): boolean => own.includes(file) || !others.flat().includes(file)
+  // A twin has the same logs.
+  const foreign = others.filter((files) => files.some((file) => !own.includes(file))).flat()
   return hostsOf(tape).flatMap((host) =>
     Object.entries(tape.logs[host] ?? {}).flatMap(([file, lines]) =>
-      lines.length > 0 && isOwn(file) ? { host, file, lines } : [],
+      lines.length > 0 && !foreign.includes(file) ? { host, file, lines } : [],
     ),
   )
 }
