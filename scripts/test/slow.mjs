@@ -13,7 +13,7 @@ export const SLOW_TESTS = [
   'src/main/cli/managed/theory/command.test.ts',
   'src/main/cli/program.test.ts',
   'src/main/cli/watch.test.ts',
-  'src/main/console/alerting/incidents/downtime.test.ts',
+  'src/main/console/alerting/incidents/stop-tracker.test.ts',
   'src/main/console/alerting/logged/process-model.test.ts',
   'src/main/console/clusters/history/damage.test.ts',
   'src/main/console/clusters/history/history.test.ts',
