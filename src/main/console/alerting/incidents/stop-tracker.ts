@@ -10,7 +10,7 @@ import { createStop, outageOf, polledStopsOf, unresolvedStopOf, withStop } from 
 
 type Outage = 'no-leader' | 'refused'
 
-/** Returns the present outage of this kind, which begins at `sinceMs` if there is none. */
+/** Returns the ongoing outage of this kind, or starts one at `sinceMs`. */
 export function beginOutage(
   record: IncidentRecord,
   why: Outage,
