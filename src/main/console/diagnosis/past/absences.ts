@@ -2,7 +2,7 @@
 import { mayBeStopped } from '#core/observation'
 import { TIMING } from '../causes/capture'
 import { between, byTime } from '../causes/finding'
-import { statedTimeOf } from '../causes/lines'
+import { isOwn, statedTimeOf } from '../causes/lines'
 import { hasServed, lastSignOf, runsOf, type End, type ProcessRun } from '../runs'
 import { correctedMs, isAbsent, lastBurstOf, signsOf, type Period, type Witness } from './evidence'
 import { provenUntilMs } from './proofs'
@@ -97,16 +97,20 @@ function gapsOf(member: Witness): Absence[] {
   return gaps
 }
 
-/** Returns when the server started, if it has done so since its last poll. */
-function restartedAtMs({ before, after }: Witness): number | undefined {
-  if (before === undefined || after?.startedAtMs === undefined) return undefined
+/** Returns when the server started, if its last poll shows an earlier run, or else a peer that had just lost it. */
+function restartedAtMs({ before, after, lines }: Witness, peers: readonly Witness[]): number | undefined {
+  if (after?.startedAtMs === undefined) return undefined
   const atMs = correctedMs(after, after.startedAtMs)
-  const isSameRun = Math.abs(after.startedAtMs - (before.startedAtMs ?? Infinity)) <= slackMs
-  return !isSameRun && atMs > before.atMs ? atMs : undefined
+  if (before !== undefined)
+    return Math.abs(after.startedAtMs - (before.startedAtMs ?? Infinity)) > slackMs && atMs > before.atMs
+      ? atMs
+      : undefined
+  const wasLost = peers.some((peer) => between(signsOf(peer, 'closed'), atMs - NOTICE_MS, atMs + slackMs).length > 0)
+  return wasLost && !lines.some(isOwn) ? atMs : undefined
 }
 
 /** Reconciles the log with the polls on both sides of the period. */
-function withPolls(logged: readonly Absence[], member: Witness, period: Period): Absence[] {
+function withPolls(logged: readonly Absence[], member: Witness, peers: readonly Witness[], period: Period): Absence[] {
   const { before, after } = member
   const ended = logged.filter(({ backAtMs }) => backAtMs !== null && backAtMs >= period.fromMs)
   const open = logged.find(({ backAtMs }) => backAtMs === null)
@@ -123,9 +127,11 @@ function withPolls(logged: readonly Absence[], member: Witness, period: Period):
   const startedAtMs = after.startedAtMs === undefined ? period.toMs : correctedMs(after, after.startedAtMs)
   // If the server is older than the line, only a child or a second instance has ended.
   if (open && startedAtMs >= (open.downAtMs ?? 0) - slackMs) return [...ended, { ...open, backAtMs: period.toMs }]
-  const atMs = restartedAtMs(member)
+  const atMs = restartedAtMs(member, peers)
   if (ended.length > 0 || atMs === undefined) return ended
-  return [{ member, ending: 'unknown', upAtMs: before?.atMs ?? null, downAtMs: atMs, backAtMs: atMs }]
+  // An uptime has only whole seconds.
+  const backAtMs = Math.min(atMs + slackMs, period.toMs)
+  return [{ member, ending: 'unknown', upAtMs: before?.atMs ?? null, downAtMs: atMs, backAtMs }]
 }
 
 /** A killed process logs nothing, but its peers see their connections close. */
@@ -161,7 +167,7 @@ function withProvenLength(absence: Absence, peers: readonly Witness[]): Absence 
 export function absencesOf(member: Witness, peers: readonly Witness[], period: Period): Absence[] {
   if (member.failure) return [{ member, ending: 'abrupt', upAtMs: period.fromMs, ...member.failure }]
   const wasDown = member.before !== undefined && isAbsent(member.before)
-  return withPolls(gapsOf(member), member, period).map((each, at) =>
+  return withPolls(gapsOf(member), member, peers, period).map((each, at) =>
     wasDown && at === 0
       ? { ...each, ending: 'observed', upAtMs: period.fromMs, downAtMs: period.fromMs }
       : withProvenLength(datedByPeers(each, peers, period), peers),

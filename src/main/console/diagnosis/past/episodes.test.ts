@@ -133,6 +133,13 @@ test('without logs, the polls show a failover, and the engine dates it', () => {
   expect(episodesWith({ promotions: [{ memberId: 'n2', atMs: at(70) }] })).toMatchObject([{ sinceMs: at(70) }])
 })
 
+test('without its own log or an earlier poll, a peer that had just lost the member shows its restart', () => {
+  const n1 = { after: poll('n1', END, 'primary', { startedAtMs: at(50) }) }
+  const episodesWith = (...lines: Log) => findEpisodes(evidenceOf({ n1, n2: { log: [...STANDBY, ...lines] } }))
+  expect(episodesWith([45, CLOSED])).toMatchObject([{ kind: 'restart', members: [{ name: 'n1' }] }])
+  expect(episodesWith()).toEqual([])
+})
+
 test('without logs, a new start time shows a restart', () => {
   const n1 = { before: poll('n1', 0, 'primary'), after: poll('n1', END, 'primary', { startedAtMs: at(50) }) }
   expect(findEpisodes(evidenceOf({ n1 }))).toMatchObject([{ kind: 'restart', sinceMs: at(50) }])
