@@ -50,6 +50,8 @@ export interface LogEntry {
   readonly isUnrelated?: true
   /** The line is about one of Quorate's own connections or requests, and so is no evidence against the cluster. */
   readonly isOfQuorate?: true
+  /** Its prefix says that the server was a primary. */
+  readonly isOfPrimary?: true
 }
 
 /** The time given to the lines of a pasted log that has none. It is never shown. */

@@ -18,6 +18,7 @@ export interface ParsedEntry {
   /** It has a prefix of its own, but is a detail of the previous entry. */
   readonly isContinuation?: boolean
   readonly isClientText?: boolean
+  readonly isOfPrimary?: boolean
 }
 
 /** Gets a line with its indented continuation lines. Returns null for another format. */
@@ -76,8 +77,9 @@ export const prefixed =
   (text) => {
     const found = prefix.exec(text)
     if (found === null) return null
-    const { level = '', code, pid, ...fields } = found.groups ?? {}
-    return { message: text.slice(found[0].length), severity: toSeverity(level), code, pid, fields }
+    const { level = '', code, pid, primary, ...fields } = found.groups ?? {}
+    const entry = { message: text.slice(found[0].length), severity: toSeverity(level), code, pid, fields }
+    return primary ? { ...entry, isOfPrimary: true } : entry
   }
 
 const REPAIRS_MAX = 16

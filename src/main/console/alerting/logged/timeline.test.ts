@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { rootCauseOf } from '#contract/diagnosis'
 import type { LogFilesReport } from '#contract/log-files'
 import { calmText } from '#contract/log-timeline-texts'
-import { at, etcd, patroni, percona, postgres, reportOf, sentinel, type Log } from './logs.fixture'
+import { at, etcd, patroni, percona, postgres, redis, reportOf, sentinel, type Log } from './logs.fixture'
 
 const kindsOf = ({ timeline }: LogFilesReport): string[] =>
   timeline.events.map(({ member, kind, count }) => `${member} ${kind}${count > 1 ? ` ×${count}` : ''}`)
@@ -22,6 +22,16 @@ const failedStart = (second: number): Log => [
 ]
 
 describe('the timeline of log files', { timeout: 60_000 }, () => {
+  test('a Redis primary has its role from the prefix of its lines', async () => {
+    const log = redis([
+      [0, '* Redis is starting'],
+      [1, '* Ready to accept connections'],
+      [60, '* Background saving terminated with success'],
+    ])
+    const report = await reportOf({ a: log.map((line) => line.replace('1:S', '1:M')), b: log })
+    expect(statesOf(report).map((states) => states.at(-1))).toEqual(['primary', 'running'])
+  })
+
   test('a crash loop and a promotion, with lanes that end where the logs do', async () => {
     const report = await reportOf({
       a: postgres([

@@ -106,6 +106,7 @@ function toEntry({ line, parsed, continuations, atMs, key }: Draft, log: RawLog,
   }
   return {
     ...entry,
+    ...(parsed.isOfPrimary && { isOfPrimary: true }),
     // Quorate's own login may be an address.
     ...(isOfQuorate(entry, origin.logins ?? []) && { isOfQuorate: true }),
     message: withoutAddresses(entry.message),

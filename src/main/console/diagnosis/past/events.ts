@@ -151,6 +151,8 @@ export function courseOf(member: Witness, promotions: readonly Promotion[]): Cou
       events.push(role ? { ...event, parameters: { ...parameters, role } } : event)
       known = ['no-leader', 'leader-lost', 'election'].includes(kind) ? {} : { ...known, ...parameters }
     }
+    // A server takes its configured role only once it has started.
+    if (line.isOfPrimary && state === 'running') standing ??= 'leads'
     if (laneState() !== changes.at(-1)?.state) changes.push({ atMs: line.atMs, state: laneState() })
   }
   return { member, events, changes }
