@@ -400,9 +400,10 @@ export class Digester {
 
   /** The variants of one message give way first, since a start or a promotion has none. */
   #dropOldestShapes(): void {
-    const hasVaried = this.#members.some((each) => variedOf(each).length > 0)
-    const [member, shapes] = this.#members
-      .map((each) => [each, hasVaried ? variedOf(each) : [...each.shapes]] as const)
+    const varied = this.#members.map((each) => [each, variedOf(each)] as const)
+    const hasVaried = varied.some(([, shapes]) => shapes.length > 0)
+    const [member, shapes] = varied
+      .map(([each, shapes]) => [each, hasVaried ? shapes : [...each.shapes]] as const)
       .reduce((most, each) => (each[1].length > most[1].length ? each : most))
     const lastIndexOf = ({ runs }: Shape): number => runs.at(-1)?.last.index ?? 0
     const byAge = shapes.sort(([, one], [, other]) => lastIndexOf(one) - lastIndexOf(other))

@@ -10,13 +10,14 @@ import { diagnose } from '../diagnosis/causes/diagnose'
 import { evidenceOf } from '../diagnosis/causes/evidence'
 import { byTime, type Finding } from '../diagnosis/causes/finding'
 import { namesFault } from '../diagnosis/causes/lines'
+import { linkOf } from '../diagnosis/causes/sentence'
 import { readLogFiles } from '../diagnosis/files'
 import { findBursts } from '../diagnosis/files/bursts'
 import { captureOfBurst, unfolding } from '../diagnosis/files/captures'
 import { failuresOf } from '../diagnosis/files/failures'
 import { groupsOf, type LoggedGroup } from '../diagnosis/files/groups'
 import { otherErrorsOf, type Cited } from '../diagnosis/files/other-errors'
-import { faultOfBurst, faultsOfStore, ledBy, linkOf } from '../diagnosis/files/plain-causes'
+import { faultOfBurst, faultsOfStore, ledBy } from '../diagnosis/files/plain-causes'
 import { findEpisodes, findUnexplainedStarts } from '../diagnosis/past/episodes'
 import type { Course } from '../diagnosis/past/events'
 import type { Witness } from '../diagnosis/past/evidence'
@@ -42,8 +43,11 @@ interface Found {
 function examine(group: LoggedGroup, store: readonly Course[], sinceMs: number) {
   const { engine, members, past, courses } = group
   const { table, toMs } = past
-  const dated = past.members.map((each) => ({ ...each, entries: each.entries.filter(({ atMs }) => !isUndated(atMs)) }))
-  const episodes = findEpisodes({ ...past, members: dated })
+  const dated = {
+    ...past,
+    members: past.members.map((each) => ({ ...each, entries: each.entries.filter(({ atMs }) => !isUndated(atMs)) })),
+  }
+  const episodes = findEpisodes(dated)
   const explained = episodes.map(({ capture, untilMs, failovers }) => ({
     fromMs: capture.sinceMs - TIMING.faultMs,
     toMs: (untilMs ?? toMs) + TIMING.togetherMs,
@@ -77,9 +81,7 @@ function examine(group: LoggedGroup, store: readonly Course[], sinceMs: number) 
     )
   return {
     found: found.filter(({ incident }) => isUndated(incident.sinceMs) || (incident.untilMs ?? toMs) >= sinceMs),
-    starts: findUnexplainedStarts({ ...past, members: dated }).filter(
-      (start) => start.atMs >= sinceMs && !isReported(start),
-    ),
+    starts: findUnexplainedStarts(dated).filter((start) => start.atMs >= sinceMs && !isReported(start)),
   }
 }
 

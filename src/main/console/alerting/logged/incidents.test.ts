@@ -173,6 +173,13 @@ describe('the line that has ended a process', { timeout: 60_000 }, () => {
     expect(await causeIn(etcd([...start, [10, LOCKED], [17, 'fatal|panic: runtime error: nil pointer']]))).toBe(kind)
   })
 
+  test('is not placed on a host that is only the name of its file', async () => {
+    const keyIn = async (file: string) =>
+      (await reportOf({ [file]: etcd([[17, 'fatal|panic: runtime error: nil pointer']]) })).incidents[0]?.incident
+        .judgement.cause?.sentence.key
+    expect([await keyIn('etcd'), await keyIn('db1')]).toEqual(['diagnosis.crashed', 'diagnosis.crashed.on'])
+  })
+
   const PURGED = `2026-05-02  8:00:00 12 [ERROR] Slave I/O: Got fatal error 1236 from master when reading data from binary log: 'Could not find first log file name in binary log index file'`
   const OF_MONGODB = '2026-05-02T08:00:00.000+0000'
 

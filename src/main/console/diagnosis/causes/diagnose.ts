@@ -29,7 +29,7 @@ import { recognise, type Line } from './lines'
 import { withLoggedReason } from './logged-reason'
 import { isPresent } from './presence'
 import { quotationsOf, type Quoted } from './quotations'
-import { adviceOf, sentenceOf } from './sentence'
+import { linkOf } from './sentence'
 import { symptomsOf } from './symptoms'
 import { COMMON_ERRORS, NETWORK_KINDS, systemErrorOf } from './system-errors'
 
@@ -108,16 +108,10 @@ function linksOf(findings: readonly Finding[]): CauseLink[] {
         .flatMap((each) => each.lines)
         .sort((one, other) => Number(one.isDetail ?? 0) - Number(other.isDetail ?? 0) || byTime(one, other))
       const observations = group.flatMap((each) => each.observations).slice(0, SHOWN.linesMax)
-      const advice = adviceOf(first)
       return {
-        kind: kindOf(first),
+        ...linkOf(first, members),
         isCause: hasCause(group),
         ...(isKnown && { isPresent: presence.includes(true) }),
-        atMs: Math.round(first.atMs),
-        clusterId: first.member.clusterId,
-        nodeIds: members.map(({ nodeId }) => nodeId),
-        sentence: sentenceOf(first, members),
-        ...(advice && { advice }),
         lineIds: distinctIds(lines, SHOWN.linesMax),
         ...(observations.length > 0 && { observations }),
       }

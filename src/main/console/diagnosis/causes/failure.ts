@@ -1,6 +1,6 @@
 /** Turns the runs around a member's failure into findings: why it ended or hung, and did not start again. Pure. */
 import { FATAL_FAULTS, IMPOSED_ENDINGS, START_FAILURES, type LoggedKind } from '#core/observe/causes'
-import { faultNear, readyLinesOf, runsOf, startsOf, type End, type ProcessRun } from '../runs'
+import { faultNear, isLogWhole, readyLinesOf, runsOf, startsOf, type End, type ProcessRun } from '../runs'
 import { isHostAway, TIMING, type Capture } from './capture'
 import { between, cause, firstOf, fullVolume, hasManager, kindOf, noCause, observed } from './finding'
 import type { Finding, Member } from './finding'
@@ -109,7 +109,7 @@ const isUnlogged = ({ key }: Finding): boolean => ['killed.silently', 'exited.ab
 /** For an end that no line names: from systemd's record of the exit, the silence of the log, or the next start. */
 function unloggedEnd(failure: Failure): Finding | undefined {
   const { member, upAtMs, downAtMs, run, runs } = failure
-  const { downtime, hostStates, logSpan } = member
+  const { downtime, hostStates } = member
   const gone = between(hostStates, downAtMs - slackMs, endedByMs(failure)).find(({ process }) => process === 'absent')
   const next = run && runs[runs.indexOf(run) + 1]?.start
   const restart = next && next.line.atMs <= endedByMs(failure) ? next : undefined
@@ -130,8 +130,14 @@ function unloggedEnd(failure: Failure): Finding | undefined {
   const exit =
     firstOf(['exited'], member, between(run?.lines ?? [], upAtMs - slackMs, downAtMs + togetherMs)) ?? missing
   if (exit) return noCause(exit)
-  const isWhole = logSpan !== null && logSpan[0] <= upAtMs && logSpan[1] >= seen.atMs
-  if (isWhole || (line ?? request) || !restart || !downtime || restart.line.atMs < downAtMs) return undefined
+  if (
+    isLogWhole(member, upAtMs, seen.atMs) ||
+    (line ?? request) ||
+    !restart ||
+    !downtime ||
+    restart.line.atMs < downAtMs
+  )
+    return undefined
   if (how === 'requested' && restart.verdict) return cause('stopped', member, downAtMs, restart.verdict)
   return noCause(
     cause(restart.verdict ? 'exited.abruptly' : 'exited.unseen', member, downAtMs, restart.verdict ?? restart.line),
@@ -187,11 +193,11 @@ function faultBefore(end: Finding, { member, lines, run }: Failure): Finding | u
   // Without the line that it was ready, it may have been a start that has aborted.
   const kinds = run?.readyLines.length === 0 ? [...FATAL_FAULTS, ...START_FAILURES] : FATAL_FAULTS
   const isProven = fault !== undefined && (!isSilent || fault.severity === 'fatal')
-  return (isProven ? findingOf(kinds, fault, member, last) : undefined) ?? (isSilent ? undefined : full)
+  return (isProven ? findingAmong(kinds, fault, member, last) : undefined) ?? (isSilent ? undefined : full)
 }
 
 /** Returns a finding that quotes all lines like `line`, if its kind is among these. */
-function findingOf(
+function findingAmong(
   kinds: readonly LoggedKind[],
   line: Line,
   member: Member,
@@ -246,7 +252,7 @@ function failedStart(failure: Failure, end: Finding | undefined): Finding | unde
   )
   const whileDown = between(lines, 0, returnMs)
   const among = (kinds: readonly LoggedKind[]): Finding[] =>
-    reasons.flatMap((reason) => findingOf(kinds, reason, member, whileDown) ?? [])
+    reasons.flatMap((reason) => findingAmong(kinds, reason, member, whileDown) ?? [])
   return (
     among(START_FAILURES)[0] ?? (hasEnded ? (among(FATAL_FAULTS)[0] ?? firstFailedStart(failure)?.finding) : undefined)
   )

@@ -3,7 +3,7 @@ import type { QuotationLink } from '#contract/diagnosis'
 import { carriesError, errorFieldsOf, speaksOfFailure } from '#core/evidence'
 import { causeByKind, CONSEQUENCES } from '#core/observe/causes'
 import { clientErrorOf } from '../client-errors/log-reading'
-import { readyLinesOf, runsOf, startsOf } from '../runs'
+import { endsProcess, readyLinesOf, runsOf, startsOf } from '../runs'
 import { isStartupAdvice, type PhasedLine } from '../runs/phases'
 import { TIMING } from './capture'
 import { failedStartOf } from './failure'
@@ -43,8 +43,6 @@ const mayTellWhy = ({ kind }: Line): boolean =>
 const isOfServer = (line: Line): boolean =>
   isOwn(line) && !isOfClient(line) && !line.fields['client'] && !line.fields['user']
 
-const endsRun = ({ kind, isLast }: Line): boolean => isLast === true || kind === 'crashed' || kind === 'exited'
-
 /** Returns the lines of its run from this one on, or null if the process went on to serve. */
 function restOfRun({ member, line: { id } }: Novel): Line[] | null {
   const { lines = [], readyLines = [] } = runsOf(member).find((run) => run.lines.some((each) => each.id === id)) ?? {}
@@ -64,7 +62,7 @@ function endedProcess(novel: Novel): boolean {
   const { member, line } = novel
   if (!isError(line) && line.kind !== 'crashed') return false
   const rest = restOfRun(novel) ?? []
-  if (between(rest, line.atMs, line.atMs + slackMs).some((each) => isOwn(each) && endsRun(each))) return true
+  if (between(rest, line.atMs, line.atMs + slackMs).some((each) => isOwn(each) && endsProcess(each))) return true
   const { downtime } = member
   return (
     line.severity === 'fatal' &&
@@ -79,7 +77,7 @@ function endedProcess(novel: Novel): boolean {
 function isLastWord(novel: Novel): boolean {
   const { line, lastAtMs } = novel
   const rest = restOfRun(novel)?.filter(({ program }) => program === line.program) ?? []
-  const end = rest.find((each) => each.severity === 'fatal' || endsRun(each)) ?? rest.at(-1)
+  const end = rest.find((each) => each.severity === 'fatal' || endsProcess(each)) ?? rest.at(-1)
   return end !== undefined && end.atMs - lastAtMs <= leadMs
 }
 

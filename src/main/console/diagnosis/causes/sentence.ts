@@ -58,14 +58,32 @@ export function sentenceOf(finding: Finding, members: readonly Member[]): CauseL
   const ended = member.downtime === null && key === 'killed.silently' ? member.table?.translated : undefined
   const engine = line && isOwn(line) ? line.program : (ended ?? member.engine)
   const [program, hosts] = [engineOf({ engine })?.name ?? engine, listOf(members.map(hostNameOf))]
+  // A log file that is named after its program names no host.
+  if (hosts === engine && variant.endsWith('.on') && `diagnosis.${key}` in CAUSE_MESSAGES)
+    return { key: `diagnosis.${key}`, parameters }
   return { key: variant, parameters: { ...parameters, program, hosts, ...(signal && { signal }) } }
 }
 
 /** Returns the engine's own wording of a finding's step. A console gets none that would repair without its vetting. */
-export function adviceOf(finding: Finding): Translations | undefined {
+function adviceOf(finding: Finding): Translations | undefined {
   const kind = kindOf(finding)
   const ofLine = finding.lines.find((line) => line.kind === kind && line.advice)?.advice
   if (finding.member.clusterId !== LOG_FILES_CLUSTER_ID) return causeByKind(kind)?.repair ? undefined : ofLine
   const ofEngine: Readonly<Record<string, Translations>> = finding.member.table?.advice ?? {}
   return ofLine ?? ofEngine[kind]
+}
+
+/** `members` are all those with the same finding. */
+export function linkOf(finding: Finding, members: readonly Member[] = [finding.member]): CauseLink {
+  const advice = adviceOf(finding)
+  return {
+    kind: kindOf(finding),
+    isCause: finding.isCause,
+    atMs: Math.round(finding.atMs),
+    clusterId: finding.member.clusterId,
+    nodeIds: members.map(({ nodeId }) => nodeId),
+    sentence: sentenceOf(finding, members),
+    ...(advice && { advice }),
+    lineIds: finding.lines.map(({ id }) => id),
+  }
 }

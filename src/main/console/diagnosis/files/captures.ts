@@ -1,6 +1,5 @@
 /** Prepares the entries of log files for the ordinary diagnosis. Pure. */
 import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
-import { causeByKind } from '#core/observe/causes'
 import type { Engine } from '../../engines'
 import { TIMING, type Capture, type CapturedMember, type Downtime } from '../causes/capture'
 import { addEntries } from '../causes/excerpt'
@@ -8,24 +7,22 @@ import { between } from '../causes/finding'
 import { keyOf, type Line } from '../causes/lines'
 import { witnessesOf, type PastEvidence, type Witness } from '../past/evidence'
 import { runAt, runsOf } from '../runs'
+import { prevents } from '../runs/run'
 import type { FileMember } from '.'
 import type { Burst } from './bursts'
 
 /** No alert narrows down what a fault may have led to, so these stand for every symptom of a running member. */
 const ANY_SYMPTOM = ['writes-failing', 'standby-astray', 'no-leader', 'disk-full', 'connections-rejected', 'quota']
 
-function endsProcess({ kind, severity }: Line): boolean {
-  const { ending, prevents } = causeByKind(kind ?? '') ?? {}
-  return ending !== undefined || (prevents === 'running' && severity === 'fatal')
-}
-
 /** Returns the period in which the lines of a burst show the member down, as polls would have seen it. */
 function downtimeOf(witness: Witness, { fromMs, toMs, lines }: Burst): Downtime | null {
-  const failed = runsOf(witness).flatMap((run) =>
-    run.start?.outcome === 'failed' ? run.lines : run.secondStarts.flatMap(({ reason }) => reason ?? []),
+  const ends = runsOf(witness).flatMap(({ start, end, lines, secondStarts }): readonly (Line | undefined)[] =>
+    start?.outcome === 'failed' ? lines : [end?.request, end?.line, ...secondStarts.map(({ reason }) => reason)],
   )
-  const failedIds = new Set(failed.map(({ id }) => id))
-  const down = lines.find((line) => line.nodeId === witness.nodeId && (endsProcess(line) || failedIds.has(line.id)))
+  const endIds = new Set(ends.map((line) => line?.id))
+  // An excerpt may end with the fault, before the line that reports the exit.
+  const isFatal = (line: Line): boolean => line.severity === 'fatal' && prevents(line) === 'running'
+  const down = lines.find((line) => line.nodeId === witness.nodeId && (endIds.has(line.id) || isFatal(line)))
   if (down === undefined) return null
   // A slow start may have begun long before its first error.
   const { start, readyLines = [] } = runAt(witness, fromMs) ?? {}

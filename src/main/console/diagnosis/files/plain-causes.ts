@@ -2,9 +2,9 @@
 import { rootCauseOf, type CauseLink, type Diagnosis } from '#contract/diagnosis'
 import { causeByKind } from '#core/observe/causes'
 import { TIMING } from '../causes/capture'
-import { between, byTime, kindOf, type Finding } from '../causes/finding'
+import { between, byTime, type Finding } from '../causes/finding'
 import { namesFault, wasOutlived, type Line } from '../causes/lines'
-import { adviceOf, sentenceOf } from '../causes/sentence'
+import { linkOf } from '../causes/sentence'
 import type { Course } from '../past/events'
 import { findingOf } from '../past/timeline'
 import type { Burst } from './bursts'
@@ -14,23 +14,9 @@ import { unfinishedRecoveryOf } from './recoveries'
 /** A manager gives up on its store after its retries, which take at most this long by default. */
 const STORE_RETRY_MS = 30_000
 
-export function linkOf(finding: Finding): CauseLink {
-  const advice = adviceOf(finding)
-  return {
-    kind: kindOf(finding),
-    isCause: true,
-    atMs: Math.round(finding.atMs),
-    clusterId: finding.member.clusterId,
-    nodeIds: [finding.member.nodeId],
-    sentence: sentenceOf(finding, [finding.member]),
-    ...(advice && { advice }),
-    lineIds: finding.lines.map(({ id }) => id),
-  }
-}
-
 /** Puts the findings at the start of the chain. */
 export function ledBy(findings: readonly Finding[], diagnosis: Diagnosis): Diagnosis {
-  const links = findings.map(linkOf)
+  const links = findings.map((each) => linkOf(each))
   const isRepeated = ({ kind, nodeIds }: CauseLink): boolean =>
     links.some((link) => link.kind === kind && nodeIds.every((id) => link.nodeIds.includes(id)))
   return { ...diagnosis, chain: [...links, ...diagnosis.chain.filter((each) => !isRepeated(each))] }

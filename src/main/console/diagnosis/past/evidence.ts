@@ -2,21 +2,16 @@
 import type { LogEntry } from '#contract/logs'
 import { knownOr, type GroupObservation, type NodeObservation } from '#core/observation'
 import type { CauseTable, PastLines } from '../../engines/cause-table'
-import type { CapturedMember } from '../causes/capture'
 import { copiedIdsOf, spanAfter } from '../causes/copies'
 import { byTime, type Member } from '../causes/finding'
 import { isOwn, recognise, type Line } from '../causes/lines'
+import type { Evidence } from '../runs/run'
 
-export interface PastMember extends Partial<Pick<CapturedMember, 'host' | 'hostStates' | 'unread' | 'logSpan'>> {
-  readonly nodeId: string
-  readonly name: string
+type Optional = 'host' | 'hostStates' | 'unread' | 'logSpan' | 'before' | 'after' | 'foldedIds'
+
+export interface PastMember extends Pick<Evidence, 'nodeId' | 'name'>, Partial<Pick<Evidence, Optional>> {
   /** Without `logSpan`, any line may be missing. */
   readonly entries: readonly LogEntry[]
-  /** The member's last poll before the period, and its first after. */
-  readonly before?: NodeObservation | undefined
-  readonly after?: NodeObservation | undefined
-  /** The entries whose repetitions a digest has left out. */
-  readonly foldedIds?: ReadonlySet<string>
   /** The failure that its host has recorded. It may end after the period. */
   readonly failure?: { readonly downAtMs: number; readonly backAtMs: number | null } | undefined
 }
@@ -44,7 +39,15 @@ export interface Vacancy {
 /** A member whose lines have been recognised. */
 export type Witness = Member & PastMember
 
-export function witnessesOf({ clusterId, engine, table, toMs, members }: PastEvidence): Witness[] {
+const cache = new WeakMap<PastEvidence, readonly Witness[]>()
+
+export function witnessesOf(evidence: PastEvidence): readonly Witness[] {
+  const witnesses = cache.get(evidence) ?? recogniseAll(evidence)
+  cache.set(evidence, witnesses)
+  return witnesses
+}
+
+function recogniseAll({ clusterId, engine, table, toMs, members }: PastEvidence): Witness[] {
   const logs = members.map(({ entries }) => entries)
   const copiedIds = copiedIdsOf(logs, table)
   return members.map((member) => {

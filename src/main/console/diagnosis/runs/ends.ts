@@ -32,6 +32,9 @@ export function loggedEndOf(line: Line, request: Line | undefined, near: readonl
     : { how: 'exited', request, line, reason }
 }
 
+export const isLogWhole = ({ logSpan }: Evidence, fromMs: number, toMs: number): boolean =>
+  logSpan !== null && logSpan[0] <= fromMs && logSpan[1] >= toMs
+
 /** A process that reports the exit of its child has not been killed. */
 const reportsExit = (line: Line): boolean =>
   line.kind === null && isOwn(line) && !isOfClient(line) && /\bexited with\b/.test(line.message)
@@ -85,7 +88,7 @@ function hasSaidNothing(run: ProcessRun, upAtMs: number, seenAtMs: number, membe
  * nothing by its silence, so only the next start can then tell how.
  */
 export function unloggedEndOf(run: ProcessRun, later: readonly ProcessRun[], member: Evidence): End | null {
-  const { downtime, hostStates, logSpan, table } = member
+  const { downtime, hostStates, table } = member
   const restart = later[0]?.start?.line ?? later[0]?.lines[0]
   const signMs = lastSignOf(run, restart?.atMs ?? Infinity, member)?.atMs
   const gone = hostStates.find(({ process, atMs }) => process === 'absent' && atMs >= (run.start?.line.atMs ?? 0))
@@ -93,7 +96,7 @@ export function unloggedEndOf(run: ProcessRun, later: readonly ProcessRun[], mem
   if (seenAtMs === Infinity) return null
   const isPolled = downtime !== null && (downtime.upAtMs ?? 0) < seenAtMs
   const upAtMs = isPolled ? (downtime.upAtMs ?? -Infinity) : (signMs ?? seenAtMs)
-  const isWhole = logSpan !== null && logSpan[0] <= upAtMs && logSpan[1] >= seenAtMs
+  const isWhole = isLogWhole(member, upAtMs, seenAtMs)
   // A whole log without a shutdown contradicts such a start: a tool may have run the recovery.
   if (later[0]?.start?.verdict?.followsCleanStop) return { how: isWhole ? 'unknown' : 'requested' }
   const untilReady = later.slice(0, later.findIndex(({ readyLines }) => readyLines.length > 0) + 1 || undefined)

@@ -9,8 +9,8 @@ import { endsProcess, isExit, isReason, isStopRequest, prevents } from './run'
 import type { End, Evidence, ProcessRun, Start } from './run'
 import { attemptAt, burstAt, failureOf, givesUp, hasOutlived, verdictOf, type Attempt } from './starts'
 
-export { faultNear, hasServed, lastSignOf } from './ends'
-export { endsFault, type End, type ProcessRun, type Start } from './run'
+export { faultNear, hasServed, isLogWhole, lastSignOf } from './ends'
+export { endsFault, endsProcess, type End, type ProcessRun, type Start } from './run'
 
 const { slackMs, togetherMs } = TIMING
 /** The reason of an end, and the verdict of a start, are sought within this many lines. */
