@@ -10,12 +10,11 @@ const judge = ({
   untilMs,
   need,
   what,
-  likelyCause,
   advice,
   cost: { leaderlessMs, leaderlessSinceMs },
 }: Card): Judgement => ({
   severity: need === 'needs-you' ? 'critical' : 'warning',
-  title: what[0] ?? { key: likelyCause, parameters: {} },
+  title: what[0] ?? { key: advice, parameters: {} },
   cause: null,
   writes: {
     state: leaderlessSinceMs !== null ? 'stopped' : leaderlessMs > 0 ? 'resumed' : 'unknown',

@@ -181,8 +181,7 @@ export interface Incident {
   readonly recoveredAtMs?: number
   /** Its failed members are back, but have not caught up. */
   readonly isRecovering?: true
-  /** The message keys of its rule. The judgement says more. */
-  readonly likelyCause: string
+  /** The message key of its rule's advice. The judgement says more. */
   readonly advice: string
   /** Omitted until the first evidence is read, and where none is captured. */
   readonly diagnosis?: Diagnosis
@@ -209,7 +208,7 @@ export interface Incident {
       /** The id of its own incident, which resolves to this one. */
       readonly incidentId?: string
       /** Set if it shares the host with this cluster, rather than depending on it. */
-      readonly own?: Pick<Incident, 'cause' | 'nodeIds' | 'likelyCause' | 'advice'>
+      readonly own?: Pick<Incident, 'cause' | 'nodeIds' | 'advice'>
     })[]
   /** Only in the stream: the id of the incident into which this one was merged, or its own if it was withdrawn. */
   readonly partOf?: string
@@ -321,7 +320,6 @@ export function visibleCard(whole: Incident, sees: Sees): Incident | undefined {
     id: incidentId,
     clusterId,
     cause: 'dependency-down',
-    likelyCause: 'cause.dependency-down',
     advice: 'advice.dependency-down',
     nodeIds: [],
     ...first.own,

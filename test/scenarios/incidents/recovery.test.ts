@@ -153,10 +153,14 @@ describe('a recovery', () => {
       .pass(40, { down: {}, groups: astray, says: { n1: { alarms: [{ code: 'starting', text: '' }] } } })
     expect(cluster.incidents()).toMatchObject([{ untilMs: null, cause: 'refused' }])
     expect(cluster.incidents()[0]?.isRecovering).toBeUndefined()
-    expect(cluster.pass(10, { says: {} }).incidents()).toMatchObject([{ advice: 'advice.standby.detached' }])
+    expect(cluster.pass(10, { says: {} }).incidents()).toMatchObject([
+      { judgement: { nextStep: { code: 'rejoin-by-hand' } } },
+    ])
     cluster.pass(20, { down: { n1: 'refused' } }).restart(1_000)
     cluster.pass(30, { down: {}, groups: { ...FORKED, n1: { log: behind } } })
-    expect(cluster.incidents()).toMatchObject([{ untilMs: null, isRecovering: true, advice: 'advice.recovering' }])
+    expect(cluster.incidents()).toMatchObject([
+      { untilMs: null, isRecovering: true, judgement: { nextStep: { code: 'await-catch-up' } } },
+    ])
     expect(cluster.pass(20, { groups: FORKED }).cards()).toEqual([expect.stringMatching(/^over: /)])
   })
 
@@ -178,7 +182,7 @@ describe('a recovery', () => {
   test('that leaves writes stopped has the advice for that', () => {
     const cluster = new Standbys().pass(30, { down: { n1: 'refused', n2: 'refused', n3: 'refused' }, primary: null })
     cluster.pass(30, { down: {}, says: { n2: { alarms: [{ code: 'offline', text: '' }] } } })
-    expect(cluster.incidents()).toMatchObject([{ likelyCause: 'cause.all-standbys', advice: 'advice.watch-failover' }])
+    expect(cluster.incidents()).toMatchObject([{ judgement: { nextStep: { code: 'await-failover' } } }])
     expect(titles(cluster)).toEqual(['Writes stopped: n1, n2 and n3 went down'])
   })
 })

@@ -21,7 +21,7 @@ import { formatFor, formatInEnglish } from '../engines/messages'
 import { mapInSlices } from '../platform/time/slices'
 import type { Health } from './health'
 import type { Incidents } from './incidents'
-import { lossOfRestart } from './incidents/restarts'
+import { lossOfRestart } from './incidents/failovers'
 
 interface ReportSources extends StatusSources {
   readonly alerting: { readonly health: Health; readonly incidents: Incidents }

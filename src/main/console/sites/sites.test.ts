@@ -53,7 +53,7 @@ const incidentOf = (id: string, untilMs: number | null): Incident =>
       cost: { leaderlessMs: 0, leaderlessSinceMs: null },
       counts: {},
     },
-    ...{ likelyCause: 'cause.process-down', advice: 'advice.check-node' },
+    ...{ advice: 'advice.check-node' },
   } as unknown as Incident)
 
 /** A console with one cluster, which echoes every call that it has no answer to. */

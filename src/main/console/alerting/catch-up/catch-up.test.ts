@@ -52,7 +52,6 @@ const foundDown = (): IncidentRecord => ({
     cause: 'refused',
     nodeIds: ['n1'],
     sentence: incidentMessage('incident.refused', { names: 'n1' }),
-    likelyCause: '',
     advice: '',
   }),
   isDraft: false,

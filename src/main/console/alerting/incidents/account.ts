@@ -131,7 +131,6 @@ export const accountSchema = v.object({
     cause: v.string(),
     nodeIds: texts,
     sentence,
-    likelyCause: v.string(),
     advice: v.string(),
     stopsWrites: flag,
     /** The lines of a file that prove it. */
@@ -167,8 +166,6 @@ export const accountSchema = v.object({
   failover: v.exactOptional(v.object({ from: v.string(), to: v.string() })),
   /** Its failed members that have not caught up, and whether all of those are back. */
   recovery: v.optional(v.object({ nodeIds: texts, areBack: v.boolean() })),
-  /** What is wrong now, where that is no longer what `head` says. */
-  current: v.optional(v.object({ advice: v.string(), likelyCause: v.string() })),
   /** It ended because the user stopped the cluster. */
   isCutShort: v.boolean(),
   /** It ended because the user detached the cluster. */

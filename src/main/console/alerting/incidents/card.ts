@@ -129,11 +129,10 @@ function describeDependents(owner: Tracked): LocalizedMessage[] {
   })
 }
 
-const causeOf = (record: Tracked): Pick<Incident, 'cause' | 'nodeIds' | 'likelyCause' | 'advice'> => ({
-  cause: record.head.cause,
-  nodeIds: [...record.head.nodeIds],
-  likelyCause: (record.current ?? record.head).likelyCause,
-  advice: withoutManagerName((record.current ?? record.head).advice),
+const causeOf = ({ head }: Tracked): Pick<Incident, 'cause' | 'nodeIds' | 'advice'> => ({
+  cause: head.cause,
+  nodeIds: [...head.nodeIds],
+  advice: withoutManagerName(head.advice),
 })
 
 function dependentsOf(owner: Tracked): Pick<Incident, 'dependents'> {

@@ -1,7 +1,8 @@
 /** Words what a failover lost, merges it into an incident, and follows the former primary afterwards. Pure. */
-import { lossBetween, termOfReport, type Failover, type Loss } from '#core/leadership'
+import { judgementMessage } from '#contract/judgement-messages'
+import { lossBetween, termOfReport, type Failover, type Loss, type Restart } from '#core/leadership'
 import { knownOr, positionLabel, type GroupObservation } from '#core/observation'
-import { formatBytes, type HealthIssue, type LocalizedMessage } from '#core/observe'
+import { formatBytes, formatNames, type HealthIssue, type LocalizedMessage } from '#core/observe'
 import type { Account, RecordedLoss } from './account'
 import { incidentMessage } from './incident-record'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
@@ -91,6 +92,25 @@ export function lossOnStandby(holderId: string, snapshot: IncidentSnapshot): Rec
   const failover = { former, next: termOfReport(primary.nodeId, primary), atMs: snapshot.derivation.atMs }
   const loss = recordOfLoss(failover, (id) => memberName(snapshot, id), holderId)
   return loss.finding.verdict === 'lost' ? { ...loss, isReconstructed: true } : null
+}
+
+/** For a leader that came back from a restart with less than it had, or may have. */
+export function lossOfWipe(
+  { atMs, groupId, memberId, verdict }: Pick<Restart, 'atMs' | 'groupId' | 'memberId' | 'verdict'>,
+  sentence: LocalizedMessage,
+): RecordedLoss {
+  const uncounted = { formerPrimaryId: null, atLeast: null, unit: null, seenBeforeMs: null }
+  const found = verdict === 'lost' ? verdict : 'unknown'
+  return { atMs, finding: { ...uncounted, groupId, newPrimaryId: memberId, verdict: found }, sentence, isWipe: true }
+}
+
+export function lossOfRestart(restart: Restart, subject: string): RecordedLoss {
+  const { abandoned = [] } = restart
+  const sentence =
+    restart.verdict === 'lost'
+      ? judgementMessage('proof.went-back', { subject, detail: `${restart.from} → ${restart.to}` })
+      : judgementMessage('proof.forced', { subject, names: formatNames(abandoned) })
+  return { ...lossOfWipe(restart, sentence), ...(abandoned.length > 0 && { isForced: true }) }
 }
 
 /** Better evidence of a gap may name another successor. Polls that began after it may name another predecessor. */

@@ -1,8 +1,9 @@
 /** Revises the cause that heads an incident, and counts how often it has occurred. Pure. */
-import { hasFailed, isUnobserved, type TrackedIncident } from './correlation'
+import { hasFailed, isUnobserved, SHARED_REMEDY_FAMILIES, type TrackedIncident } from './correlation'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import {
   extendDiagnosis,
+  findOutageSymptom,
   isCause,
   isFailure,
   rankOf,
@@ -74,4 +75,44 @@ export function countOccurrences({ record, symptoms }: TrackedIncident, atMs: nu
   const repeated = symptoms.find(({ cause }) => cause === REPEATED_FAILURE)
   if (repeated?.nodeIds.every((id) => head.nodeIds.includes(id)))
     record.times = Math.max(record.times, repeated.measure?.value ?? 1)
+}
+
+/**
+ * Updates a long-running incident to describe what is wrong now, such as the remaining certificate, or the evidence
+ * left after misbehaviour. With `isDue`, it also takes over a change of values alone.
+ */
+export function refreshHead({ record, symptoms }: TrackedIncident, isDue: boolean): void {
+  const { head } = record
+  const present = symptoms.filter(
+    ({ isPresent, isConfirmed, family }) => isPresent && isConfirmed && family === head.family,
+  )
+  const worst =
+    present.find(({ alert, faultId }) => faultId !== undefined || alert?.severity === 'critical') ?? present[0]
+  if (worst === undefined) return
+  if (head.family === 'lie') head.advice = worst.advice
+  // In a primary-standby cluster, whether a member can simply be restarted depends on which one is primary now.
+  if (
+    record.hasPrimary &&
+    head.family === 'member' &&
+    head.advice !== 'advice.check-shared' &&
+    record.faultIds.length === 0
+  )
+    head.advice = (findOutageSymptom(symptoms) ?? worst).advice
+  // The incident's own messages tell what happened, and stay.
+  if (head.sentence.key.startsWith('incident.') || head.family === 'member' || isUnobserved(head)) return
+  const isSameMember = ({ sentence }: Symptom): boolean =>
+    sentence.parameters['name'] === head.sentence.parameters['name']
+  const own = SHARED_REMEDY_FAMILIES.includes(head.family)
+    ? worst
+    : present.find((each) => each.cause === head.cause && isSameMember(each))
+  if (own?.cause !== head.cause || record.faultIds.length > 0) return
+  const { sentence, advice } = own
+  if (
+    isDue ||
+    head.cause === 'runs-out' ||
+    sentence.key !== head.sentence.key ||
+    advice !== head.advice ||
+    !isSameMember(own)
+  )
+    Object.assign(head, { sentence, advice })
 }

@@ -38,17 +38,16 @@ import {
   incidentMessage,
   type IncidentRecord,
 } from './incident-record'
-import { refreshDiagnosis } from './diagnosis'
-import { countOccurrences, reviseHead } from './head'
+import { countOccurrences, refreshHead, reviseHead } from './head'
 import { hasLimitedSight, isStopOutOfSight } from './lost-sight'
 import { mergeIncidents } from './merging'
 import { Precursors } from './precursors'
 import { completeFailover } from './reconstruction'
 import { hasMemberDown, RecoveryTracker } from './recovery'
-import { lossOfRestart } from './restarts'
 import {
   issueOfLoss,
   knownLoss,
+  lossOfRestart,
   lossOnStandby,
   mergeLoss,
   noteRejoin,
@@ -450,7 +449,7 @@ export class IncidentTracker {
     sentence: LocalizedMessage,
     atMs: number,
   ): TrackedIncident | undefined {
-    const { key, code, cause, advice } = issueOfLoss(this.clusterId, loss)
+    const { key, code, advice } = issueOfLoss(this.clusterId, loss)
     const incident = this.openDraft(
       {
         key,
@@ -458,7 +457,6 @@ export class IncidentTracker {
         cause: code,
         nodeIds: [memberId],
         sentence,
-        likelyCause: cause,
         advice,
         sinceMs: loss.atMs,
         isConfirmed: true,
@@ -504,7 +502,7 @@ export class IncidentTracker {
     if (record.hasPrimary) record.manager = managerOf(snapshot.moment.observations)?.name
     if (isStopped(snapshot)) record.recovery = undefined
     else this.recoveries.step(incident, snapshot)
-    refreshDiagnosis(incident, Math.floor(atMs / LIMITS.refreshMs) !== Math.floor((previousMs ?? 0) / LIMITS.refreshMs))
+    refreshHead(incident, Math.floor(atMs / LIMITS.refreshMs) !== Math.floor((previousMs ?? 0) / LIMITS.refreshMs))
     recordStoppedGroups(incident, snapshot)
     recordRefusal(incident, snapshot, this.leaderTerms.leaderlessPeriod?.filled === null)
     recordUnobservedTime(incident, snapshot, previousMs)

@@ -13,7 +13,6 @@ test('the longest list fits into one message, and a damaged row is left out', ()
       cause: 'silent',
       nodeIds: [],
       sentence,
-      likelyCause: '',
       advice: '',
     })
     for (let part = 0; part < 40; part++) addPart(kept, { atMs: i, kind: 'member', sentence })
@@ -32,7 +31,7 @@ test('the longest list fits into one message, and a damaged row is left out', ()
 })
 
 test('a note on an old incident reaches only the windows, and is refused unless it is stored', () => {
-  const head = { rank: 0, family: 'member', cause: 'silent', nodeIds: [], likelyCause: '', advice: '' }
+  const head = { rank: 0, family: 'member', cause: 'silent', nodeIds: [], advice: '' }
   let row = {
     ...createDraftRecord('i', 'c1', 0, { ...head, sentence: incidentMessage('incident.silent') }),
     untilMs: 1,

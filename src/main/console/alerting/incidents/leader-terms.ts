@@ -146,16 +146,12 @@ export class LeaderTermTracker {
     }
     const common = { key: `vacancy:${sinceMs}`, family: 'effect', sinceMs, isPresent: true } as const
     const hasPrimary = snapshot.derivation.rule === 'primary'
-    const causeAndAdvice = hasPrimary
-      ? { likelyCause: 'cause.primary-gone', advice: 'advice.promote' }
-      : { likelyCause: 'cause.election-not-won', advice: 'advice.check-links' }
     const outage = {
       ...common,
       cause: 'quorum-lost',
       nodeIds: [],
       isConfirmed: false,
       sentence: incidentMessage('incident.outage'),
-      likelyCause: 'cause.several-down',
       advice: 'advice.restore-members',
     }
     if (period.isWait) return outage
@@ -166,7 +162,7 @@ export class LeaderTermTracker {
         nodeIds: [],
         isConfirmed: false,
         sentence: incidentMessage(hasPrimary ? 'incident.found-leaderless.primary' : 'incident.found-leaderless'),
-        ...causeAndAdvice,
+        advice: hasPrimary ? 'advice.promote' : 'advice.check-links',
       }
     period.isPlanned ||=
       isPlanned ||
@@ -185,9 +181,7 @@ export class LeaderTermTracker {
       sentence: incidentMessage(hasPrimary ? 'incident.stepped-down.primary' : 'incident.stepped-down', {
         name: memberName(snapshot, from.leaderId),
       }),
-      ...(hasPrimary
-        ? { likelyCause: 'cause.stepped-down.primary', advice: 'advice.watch-primary' }
-        : { likelyCause: 'cause.stepped-down', advice: 'advice.watch-leader' }),
+      advice: hasPrimary ? 'advice.watch-primary' : 'advice.watch-leader',
     }
   }
 

@@ -6,7 +6,7 @@ import { formatNames } from '#core/observe/message-builders'
 import { RECONNECT_MS, type Episode, type PastFailover } from '../../diagnosis/past/episodes'
 import { groupOf } from '../../diagnosis/past/evidence'
 import { createAccount, type Account, type IncidentDiagnosis, type RecordedLoss, type WriteStop } from './account'
-import { mergeLoss, recordOfLoss } from './failovers'
+import { lossOfWipe, mergeLoss, recordOfLoss } from './failovers'
 import { incidentMessage, recordOfAccount, type IncidentRecord } from './incident-record'
 import { countWritableGroups } from './leader-terms'
 import { memberName, type IncidentSnapshot } from './symptoms'
@@ -50,22 +50,6 @@ function lossOf({ from, to, atMs, before, after, discarded }: PastFailover): Rec
   return { ...recordOfLoss({ former, next: termOfReport(to.nodeId, after), atMs }, nameOf), isReconstructed: true }
 }
 
-const lossOfWipe = ({ nodeId, name }: NonNullable<Episode['wipedBy']>, atMs: number): RecordedLoss => ({
-  atMs,
-  finding: {
-    groupId: '',
-    formerPrimaryId: null,
-    newPrimaryId: nodeId,
-    verdict: 'lost',
-    atLeast: null,
-    unit: null,
-    seenBeforeMs: null,
-  },
-  sentence: incidentMessage('incident.loss.wiped', { name }),
-  isReconstructed: true,
-  isWipe: true,
-})
-
 function addLoss(record: Account, loss: RecordedLoss, mayAlert: boolean): void {
   const merged = mergeLoss(record, loss)
   if (!mayAlert && merged === loss) merged.alertId = null
@@ -75,7 +59,11 @@ function addLoss(record: Account, loss: RecordedLoss, mayAlert: boolean): void {
 
 export function addFailovers(record: Account, episode: Episode, mayAlert: boolean): void {
   const { failovers, mayLoseWrites, wipedBy, untilMs, period } = episode
-  if (wipedBy) addLoss(record, lossOfWipe(wipedBy, untilMs ?? period.toMs), mayAlert)
+  if (wipedBy) {
+    const restart = { atMs: untilMs ?? period.toMs, groupId: '', memberId: wipedBy.nodeId, verdict: 'lost' } as const
+    const loss = lossOfWipe(restart, incidentMessage('incident.loss.wiped', { name: wipedBy.name }))
+    addLoss(record, { ...loss, isReconstructed: true }, mayAlert)
+  }
   const last = failovers.at(-1)
   if (last === undefined) return
   const from = failovers[0]?.from?.name
@@ -133,7 +121,7 @@ export function stopOf({ writes, stoppedAtMs, resumedAtMs, downtime, period }: E
 
 function headOf({ kind, members, capture: { codes, nodeIds } }: Episode): IncidentDiagnosis {
   const names = formatNames(members)
-  const common = { rank: 0, nodeIds: [...nodeIds], likelyCause: 'cause.unobserved', advice: 'advice.unobserved' }
+  const common = { rank: 0, nodeIds: [...nodeIds], advice: 'advice.unobserved' }
   if (codes[0] === 'refused' && kind !== 'switchover')
     return { ...common, family: 'member', cause: 'refused', sentence: incidentMessage('incident.refused', { names }) }
   const sentence = incidentMessage(members.length > 0 ? 'incident.stepped-down' : 'incident.leader-changed', {

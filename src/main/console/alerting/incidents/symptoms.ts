@@ -191,7 +191,6 @@ function faultSymptoms(snapshot: IncidentSnapshot): Symptom[] {
             sinceMs: each.sinceMs,
             isConfirmed: true,
             isPresent: true,
-            likelyCause: 'cause.lab',
             advice: 'advice.undo',
           },
         ]
@@ -285,7 +284,6 @@ function alertSymptom(snapshot: IncidentSnapshot, alert: AlertState): Symptom {
     sentence: issue?.sentence ?? sentence,
     sinceMs,
     advice,
-    likelyCause: alert.cause,
     family: isFull || issue?.concernsSpace ? 'space' : issue?.isEffect || isStall ? 'effect' : familyOf(code),
     cause: isFull ? 'disk-full' : key.startsWith(PARTITION_KEY_PREFIX) ? 'partition' : code,
     nodeIds: [...(issue?.nodeIds ?? onHost ?? [nodeId, peerId].filter((id) => id !== null))],
@@ -315,7 +313,6 @@ function alertSymptom(snapshot: IncidentSnapshot, alert: AlertState): Symptom {
         snapshot.derivation.rule === 'primary' ? 'incident.left-out.primary' : 'incident.left-out',
         memberNameParameters(snapshot, symptom.nodeIds),
       ),
-      likelyCause: 'cause.network-cut-both',
       advice: 'advice.check-network',
     }
   }
@@ -348,17 +345,8 @@ export function rankOf({ faultId, family, cause, isConfirmed, isStall = false, i
 }
 
 export function toDiagnosis(symptom: Symptom): IncidentDiagnosis {
-  const { family, cause, nodeIds, sentence, likelyCause, advice } = symptom
-  return {
-    rank: rankOf(symptom),
-    family,
-    cause,
-    nodeIds,
-    sentence,
-    likelyCause,
-    advice,
-    ...(symptom.stopsWrites && { stopsWrites: true }),
-  }
+  const { family, cause, nodeIds, sentence, advice, stopsWrites } = symptom
+  return { rank: rankOf(symptom), family, cause, nodeIds, sentence, advice, ...(stopsWrites && { stopsWrites }) }
 }
 
 /**

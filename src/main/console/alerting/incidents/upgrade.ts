@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import { sentenceSchema, type WriteStop } from './account'
 import { incidentRecordSchema, RECORD_VERSION, type IncidentRecord } from './incident-record'
+import type { Facts } from './judge/facts'
 import { createStop } from './write-stops'
 
 const time = v.nullable(v.number())
@@ -11,6 +12,8 @@ const bounds = v.object({ atLeastMs: v.number(), atMostMs: v.number() })
 const versionOne = v.looseObject({
   sinceMs: v.number(),
   keys: v.array(v.string()),
+  needsYou: v.boolean(),
+  head: v.looseObject({ cause: v.string(), nodeIds: v.array(v.string()), advice: v.string() }),
   cost: v.looseObject({ leaderlessMs: v.number(), leaderlessSinceMs: time }),
   refusal: v.optional(v.object({ sentence: sentenceSchema, sinceMs: time, forMs: v.number(), isWhole: v.boolean() })),
   downtime: v.optional(bounds),
@@ -87,19 +90,32 @@ function loggedStopsOf({ past }: VersionOne, polled: readonly WriteStop[]): Writ
   return [createStop(kind === 'fault' ? 'failing' : 'no-leader', stoppedAtMs, { source: 'log', untilMs, ...limits })]
 }
 
+/** The first releases stored no facts, only the alert that headed the incident. */
+const factsOf = ({ head: { cause: code, nodeIds, advice }, needsYou }: VersionOne): Facts => ({
+  members: [],
+  symptoms: [{ code, nodeIds, advice, parameters: {}, isEffect: false, stopsWrites: false }],
+  severity: needsYou ? 'critical' : 'warning',
+  hasLostData: false,
+  writes: 'accepted',
+  hasLeader: false,
+  verbs: [],
+  lacksHostAccess: false,
+})
+
 function upgraded(stored: unknown): unknown {
   if (!v.is(versionOne, stored)) return stored
   const { cost, refusal: _refusal, downtime: _downtime, stop: _stop, wasFoundStopped: _wasFound, ...record } = stored
   const { leaderlessMs: _leaderlessMs, leaderlessSinceMs: _leaderlessSinceMs, ...traits } = cost
   const { facts, past, keys, dependents } = record
   const polled = polledStopsOf(stored)
+  const source = past && keys.length === 0 ? 'gap' : 'polls'
   return {
     ...record,
     ...traits,
     version: RECORD_VERSION,
-    source: past && keys.length === 0 ? 'gap' : 'polls',
+    source,
     stops: [...loggedStopsOf(stored, polled), ...polled],
-    ...(facts && { facts: omit(facts, ['stop']) }),
+    ...(source === 'polls' && { facts: facts ? omit(facts, ['stop']) : factsOf(stored) }),
     ...(past && {
       past: {
         ...omit(past, ['writes', 'stoppedAtMs', 'resumedAtMs', 'downtime']),

@@ -38,7 +38,6 @@ export function accountOfBurst(capture: Capture, diagnosis: Diagnosis, { toMs, l
     nodeIds: [...nodeIds],
     sentence: titled?.title ?? judgementMessage('title.logged-errors', { names: nodeIds.join(', ') }),
     lineIds: proving.flatMap(({ id }) => (savedIds.has(id) ? id : [])).slice(0, TITLE_LINES_MAX),
-    likelyCause: 'diagnosis.unknown',
     advice: 'step.check-present',
   })
   return { ...account, diagnosis, untilMs: toMs }

@@ -127,7 +127,7 @@ const unread = fields(
   { hint: dropped(text), localized },
 )
 const outage = { leaderlessMs: number, leaderlessSinceMs: optionalTime }
-const cause = { nodeIds: ids, ...all(code, 'cause', 'likelyCause', 'advice') }
+const cause = { nodeIds: ids, ...all(code, 'cause', 'advice') }
 /** The name of a parameter, file, role or table may be the user's own. */
 const changedMetric = matching(/^(parameter|saved|file|permissions|access|schema)(?=\.)|^[\w.-]*$/)
 const partKind = v.picklist(INCIDENT_PART_KINDS)

@@ -41,7 +41,6 @@ function incidentsAt(cluster: FakeCluster, nowMs: number): readonly Incident[] {
         cause,
         nodeIds: [nodeId],
         faultIds: cluster.isManaged ? [`${cause}-${nodeId}`] : [],
-        likelyCause: 'cause.ended',
         advice: 'advice.check-node',
         isSilenced: false,
         what: [

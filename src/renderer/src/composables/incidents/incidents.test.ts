@@ -31,7 +31,6 @@ const incident = (given: Partial<Incident>): Incident =>
     faultIds: [],
     alertIds: [],
     what: [],
-    likelyCause: 'why',
     advice: 'do',
     isSilenced: false,
     cost: { leaderlessMs: 0, leaderlessSinceMs: null, requests: null },

@@ -36,7 +36,6 @@ function incidentOfAlert(alert: AlertState, rules: readonly AdvisingRule[]): Inc
     faultIds: [],
     alertIds: [alert.id],
     what: [alert.sentence],
-    likelyCause: alert.cause,
     advice: alert.advice,
     cost: { leaderlessMs: 0, leaderlessSinceMs: null, requests: null },
     parts: [{ atMs: alert.firedAtMs ?? alert.sinceMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id }],

@@ -52,7 +52,6 @@ export const incident = (id: string, alertIds: string[], change: Partial<Inciden
     faultIds: [],
     alertIds,
     what: [{ key: 'incident.refused', parameters: { names: alertIds[0] ?? '', count: 1 } }],
-    likelyCause: 'Why.',
     advice: 'Look.',
     cost: { leaderlessMs: 0, leaderlessSinceMs: null, requests: null },
     parts: [],

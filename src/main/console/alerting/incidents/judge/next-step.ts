@@ -5,7 +5,7 @@ import type { NextStep, PendingRepair, TakenAction } from '#contract/judgement'
 import { restoreStoreStep } from '#contract/judgement-clusters'
 import { JUDGEMENT_MESSAGES, judgementMessage } from '#contract/judgement-messages'
 import { isDecision } from '#contract/plans'
-import { messageText, withoutManagerName } from '#core/observe'
+import { messageText } from '#core/observe'
 import { backgroundKeyOf, causeByKind, isMismatch, stepOfCause } from '#core/observe/causes'
 import { stepByCode } from '#core/observe/steps'
 import { alertRuleAdvising, engineRuleAdvising, traitsOf } from '#console/engines/rule-records'
@@ -302,18 +302,6 @@ function firstAccepted(choices: readonly Choice[], found: Case): NextStep | unde
   return first?.instead ? withPrerequisites(afterReadingLog(first.instead, found), first.proposal, found) : undefined
 }
 
-/** Advice in incidents of earlier releases that belongs to no rule. This list never grows. */
-const RECORDED_LOG_ADVICE = ['advice.recovering', 'advice.watch-leader', 'advice.watch-primary']
-
-/** An earlier release has recorded only the advice of a rule. */
-function recordedStep(record: Account): NextStep {
-  const { cause: code, nodeIds } = record.head
-  const advice = withoutManagerName((record.current ?? record.head).advice)
-  if (RECORDED_LOG_ADVICE.includes(advice))
-    return { ...step(record, 'read-log', open('topology')), detail: { key: advice, parameters: {} } }
-  return symptomStep(record, { code, nodeIds, advice, parameters: {}, isEffect: false, stopsWrites: false })
-}
-
 /** The end of a file is no end of the fault, so its remedy still holds. No page shows such a cluster. */
 function stepForFiles(record: Account): Proposal {
   const { diagnosis } = record
@@ -332,8 +320,7 @@ function stepForFiles(record: Account): Proposal {
 function proposedStep(record: Account, effects: Effects, causes: readonly CauseLink[]): Proposal | null {
   const { facts, untilMs, source } = record
   if (source === 'files') return stepForFiles(record)
-  if (untilMs === null) {
-    if (facts === undefined) return recordedStep(record)
+  if (untilMs === null && facts !== undefined) {
     // A member that is only cut off needs no repair of its own.
     const toRepair = effects.toRepair.filter(({ state }) => state !== 'cut-off')
     const found = { ...effects, toRepair, record, facts, causes }

@@ -38,7 +38,6 @@ export const headOf = (cause: string, change: Partial<IncidentRecord['head']> = 
   cause,
   nodeIds: ['id-pg2'],
   sentence: incidentMessage('incident.refused', { names: 'pg2' }),
-  likelyCause: 'cause.process-down',
   advice: 'advice.check-node',
   ...change,
 })

@@ -5,10 +5,8 @@ import { INCIDENT_LIMITS } from '../limits'
 import type { Effects } from './effects'
 
 export function severityOf(account: Account, { writes, lostWrites }: Effects): Severity {
-  const { facts, needsYou, head, source, past, stops } = account
+  const { facts, head, past, stops } = account
   if (lostWrites?.verdict === 'lost') return 'critical'
-  // An earlier release has stored no facts.
-  if (source === 'polls' && facts === undefined) return needsYou ? 'critical' : 'warning'
   const downMs = writes.downtime?.atLeastMs ?? 0
   // Where only some writes stop, their alert turns critical once that has lasted.
   if (!writes.isPartial && (stops.some(({ outlasts }) => outlasts) || downMs >= INCIDENT_LIMITS.aftermathMs))
