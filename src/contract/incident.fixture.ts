@@ -1,6 +1,6 @@
 /** Gives the hand-made cards of tests and of the fake console a plausible judgement. */
 import { adviceTargetOf } from '#core/observe/advice-targets'
-import { affectedClusterIds, visibleCard, type Incident } from './incidents'
+import type { Incident } from './incidents'
 import type { Judgement } from './judgement'
 
 type Card = Omit<Incident, 'judgement'>
@@ -39,12 +39,7 @@ const judge = ({
   actions: [],
 })
 
-export function withJudgement(card: Card & Partial<Incident>): Incident {
-  const whole = { ...card, judgement: card.judgement ?? judge(card) }
-  if (card.judgement !== undefined || card.dependents === undefined) return whole
-  const clusterJudgements = affectedClusterIds(whole).flatMap((clusterId) => {
-    const part = visibleCard(whole, (id) => id === clusterId)
-    return part ? { clusterId, judgement: judge(part) } : []
-  })
-  return { ...whole, clusterJudgements }
-}
+export const withJudgement = (card: Card & Partial<Incident>): Incident => ({
+  ...card,
+  judgement: card.judgement ?? judge(card),
+})

@@ -2,13 +2,9 @@
 import * as v from 'valibot'
 import type { MetricAnomaly } from '#core/foresight'
 import type { AttentionLevel, LocalizedMessage } from '#core/observe'
-import { call, NEEDS_NO_APPROVAL, READS_USER_DATA, stream, type Sees, visibleItem } from './define'
-import { visibleDiagnosis, visibleEvidence, type Diagnosis, type Evidence, type UnreadSource } from './diagnosis'
-import { clusterId, timeMs } from './fields'
+import type { Diagnosis } from './diagnosis'
 import type { Judgement } from './judgement'
-import { combineJudgements, visibleJudgement } from './judgement-clusters'
 import type { WritesOnHost } from './lost-writes'
-import { marked } from './marks'
 
 export const INCIDENT_PART_KINDS = ['fault', 'member', 'election', 'link', 'alert', 'unseen'] as const
 export type IncidentPartKind = (typeof INCIDENT_PART_KINDS)[number]
@@ -22,7 +18,7 @@ export interface IncidentPart {
   readonly alertId?: string
   /** The alert is about Quorate's own access, such as a missing password, and no fault of the cluster. */
   readonly limitsSight?: true
-  /** Set only if it happened in a dependent cluster. */
+  /** Set only in an incident that spans clusters. */
   readonly clusterId?: string
 }
 
@@ -141,6 +137,21 @@ export const gapSchema = v.object({
 })
 export type Gap = Readonly<v.InferOutput<typeof gapSchema>>
 
+/** The smallest failure that explains all accounts of an incident: that of hosts, or of a coordination store. */
+export const subjectSchema = v.variant('kind', [
+  /** `name` lists several hosts with commas. `isSilent`: nothing on them responds now. */
+  v.object({ kind: v.literal('host'), name: v.string(), isSilent: v.boolean() }),
+  v.object({ kind: v.literal('cluster'), clusterId: v.string() }),
+])
+export type IncidentSubject = Readonly<v.InferOutput<typeof subjectSchema>>
+
+/** What an incident did to one cluster, worked out from that cluster alone. */
+export interface IncidentAccount extends Incident {
+  readonly clusterName: string
+  /** Another cluster uses it as its coordination store. */
+  readonly isStore: boolean
+}
+
 export interface Incident {
   readonly id: string
   readonly clusterId: string
@@ -154,8 +165,14 @@ export interface Incident {
   /** Null while it is open. */
   readonly untilMs: number | null
   readonly judgement: Judgement
-  /** With dependents: the judgement of each cluster alone, for callers that see only some. */
-  readonly clusterJudgements?: readonly { readonly clusterId: string; readonly judgement: Judgement }[]
+  /** The names of the first leader that was replaced, and of the latest one that took over. */
+  readonly failover?: { readonly from: string; readonly to: string }
+  /**
+   * Set if it spans clusters. Applications' clusters come before their stores, and then the worst comes first. What the
+   * other fields cannot sum up, such as `clusterId` and `cause`, is that of the first account.
+   */
+  readonly accounts?: readonly IncidentAccount[]
+  readonly subject?: IncidentSubject
   /** The alerts that made it worse after it had paged. Each pages on its own. */
   readonly escalationIds?: readonly string[]
   /** The highest attention level that it has reached. */
@@ -202,15 +219,13 @@ export interface Incident {
   readonly acknowledgements?: readonly Acknowledgement[]
   /** One for each failover of a primary. */
   readonly lostWrites?: readonly LostWrites[]
-  /** Clusters affected because they depend on this one. Their alerts and parts are included above. */
+  /** The accounts after the first. Cards of release 0.7 have these, but no `accounts`. */
   readonly dependents?: readonly (Pick<IncidentCost, 'leaderlessMs' | 'leaderlessSinceMs'> &
     Pick<Incident, 'clusterId' | 'lostWrites'> & {
-      /** The id of its own incident, which resolves to this one. */
+      /** The id of its account, which resolves to this incident. */
       readonly incidentId?: string
-      /** Set if it shares the host with this cluster, rather than depending on it. */
-      readonly own?: Pick<Incident, 'cause' | 'nodeIds' | 'advice'>
     })[]
-  /** Only in the stream: the id of the incident into which this one was merged, or its own if it was withdrawn. */
+  /** Only in the stream: the id of the incident that this one has become part of, or its own if it was withdrawn. */
   readonly partOf?: string
 }
 
@@ -222,13 +237,12 @@ export function reportedParts({ parts, judgement, isOutOfSight }: Incident): rea
   return isInDoubt || others.length === 0 ? parts : others
 }
 
-const isHostFailure = (key: string): boolean => key === 'incident.host-down' || key === 'incident.host-silent'
-
 /** Returns the clusters for which an incident is shown. */
 export const affectedClusterIds = ({ clusterId, dependents = [] }: Incident): string[] => [
-  clusterId,
-  ...dependents.map((each) => each.clusterId),
+  ...new Set([clusterId, ...dependents.map((each) => each.clusterId)]),
 ]
+
+export const accountsOf = (incident: Incident): readonly Incident[] => incident.accounts ?? [incident]
 
 /**
  * Notifies that an incident needs attention (`critical`), or that such an incident has resolved. In the user's
@@ -240,22 +254,16 @@ export interface IncidentNotification {
   readonly clusterId: string
   readonly incidentId: string
   readonly critical: boolean
+  /** For an incident that spans clusters. A reader who sees only some of them gets one of `alone` instead. */
+  readonly spanning?: { readonly clusterIds: readonly string[]; readonly alone: readonly IncidentNotification[] }
 }
 
-const CATCH_UP_TIMEOUT_MS = 300_000
-const NOTIFICATIONS_QUEUED_MAX = 32
 export const INCIDENTS_LISTED_MAX = 1_000
 
 export const REPORT_LANGUAGES = ['en', 'zh-CN'] as const
 export type ReportLanguage = (typeof REPORT_LANGUAGES)[number]
-const incidentId = marked(v.pipe(v.string(), v.maxLength(256)), 'text')
-
-/** An incident's id is that of its cluster, a time and a counter. */
-const clusterOfIncidentId = (id: string): string => id.replace(/(-[^-]+){2}$/, '')
-const clusterOfAlertId = (id: string): string => id.slice(0, id.indexOf('/'))
 
 const ABANDONING_MESSAGES = ['incident.detached', 'proof.rule-disabled']
-const CLOSING_MESSAGES = ['incident.unseen', 'incident.cut-short', ...ABANDONING_MESSAGES]
 
 /** True if the incident has ended without a recovery that anybody saw. */
 export const isNoLongerObserved = ({ untilMs, what }: Incident): boolean =>
@@ -264,143 +272,3 @@ export const isNoLongerObserved = ({ untilMs, what }: Incident): boolean =>
 /** Returns the incident with the end of its fault, which its evidence does not outlast. */
 export const untilRecovery = (incident: Incident): Incident =>
   incident.recoveredAtMs === undefined ? incident : { ...incident, untilMs: incident.recoveredAtMs }
-
-/** A card has the store's messages, then those of each dependent in order, then closing ones. */
-function visibleMessages({ what, clusterId, dependents = [] }: Incident, sees: Sees): Incident['what'] {
-  let dependent = -1
-  return what.filter(({ key }) => {
-    if (key.startsWith('incident.dependent')) dependent += 1
-    // It counts the members of hidden clusters.
-    if (isHostFailure(key)) return false
-    return CLOSING_MESSAGES.includes(key) || sees(dependents[dependent]?.clusterId ?? clusterId)
-  })
-}
-
-/**
- * An incident can span a coordination store and its dependents. If the store is hidden, the incident becomes that of
- * the first visible dependent.
- */
-export function visibleCard(whole: Incident, sees: Sees): Incident | undefined {
-  const incident = whole.diagnosis ? { ...whole, diagnosis: visibleDiagnosis(whole.diagnosis, sees) } : whole
-  const { dependents = [], lostWrites, changedFirst, omittedChanges, uncompared, laggingIds, ...own } = incident
-  // The incident that it was merged into takes its place, under the same id.
-  if (own.partOf !== undefined && !sees(clusterOfIncidentId(own.partOf))) return undefined
-  const visible = dependents.filter(({ clusterId }) => sees(clusterId))
-  if (sees(own.clusterId) && visible.length === dependents.length) return incident
-  const parts = own.parts.filter(({ clusterId = own.clusterId }) => sees(clusterId))
-  const counts = Object.fromEntries(
-    Object.keys(own.counts).map((kind) => [kind, parts.filter((part) => part.kind === kind).length]),
-  ) as Incident['counts']
-  const alertIds = own.alertIds.filter((id) => sees(clusterOfAlertId(id)))
-  const shown = {
-    ...own,
-    what: visibleMessages(incident, sees),
-    parts,
-    counts,
-    alertIds,
-    ...(own.escalationIds && { escalationIds: own.escalationIds.filter((id) => alertIds.includes(id)) }),
-    ...(own.acknowledgements && { acknowledgements: own.acknowledgements.filter(({ clusterId }) => sees(clusterId)) }),
-    ...(own.notes && { notes: own.notes.filter(({ clusterId }) => sees(clusterId)) }),
-  }
-  if (sees(own.clusterId))
-    return {
-      ...shown,
-      ...(laggingIds && { laggingIds }),
-      ...(lostWrites && { lostWrites }),
-      ...(changedFirst && { changedFirst }),
-      ...(omittedChanges && { omittedChanges }),
-      ...(uncompared && { uncompared }),
-      ...(visible.length > 0 && { dependents: visible }),
-    }
-  const [first, ...others] = visible
-  if (first === undefined) return undefined
-  const { clusterId, incidentId = own.id, leaderlessMs, leaderlessSinceMs } = first
-  return {
-    ...shown,
-    id: incidentId,
-    clusterId,
-    cause: 'dependency-down',
-    advice: 'advice.dependency-down',
-    nodeIds: [],
-    ...first.own,
-    faultIds: [],
-    cost: { leaderlessMs, leaderlessSinceMs, hasNoElections: true, requests: null },
-    ...(first.lostWrites && { lostWrites: first.lostWrites }),
-    ...(others.length > 0 && { dependents: others }),
-  }
-}
-
-/** Returns what a caller may see of an incident, judged by the visible clusters alone. */
-export function visibleIncident(whole: Incident, sees: Sees): Incident | undefined {
-  const card = visibleCard(whole, sees)
-  if (card === undefined) return undefined
-  const clusterJudgements = whole.clusterJudgements
-    ?.filter(({ clusterId }) => sees(clusterId))
-    .map(({ clusterId, judgement }) => ({ clusterId, judgement: visibleJudgement(judgement, clusterId, sees) }))
-  const [first, ...others] = clusterJudgements?.map(({ judgement }) => judgement) ?? []
-  const judgement = affectedClusterIds(whole).every((id) => sees(id))
-    ? visibleJudgement(whole.judgement, whole.clusterId, sees)
-    : first && combineJudgements(first, others)
-  return judgement && { ...card, judgement, ...(clusterJudgements && { clusterJudgements }) }
-}
-
-export const incidentsContract = {
-  /** Lists incidents that were open at some time between `fromMs` and `toMs` (null: now), newest first. */
-  'incidents.list': call<readonly Incident[]>('read', {
-    scope: (incidents, sees) => incidents.flatMap((each) => visibleIncident(each, sees) ?? []),
-  })(
-    v.object({
-      clusterId: v.nullable(clusterId),
-      fromMs: timeMs,
-      toMs: v.nullable(timeMs),
-      limit: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(INCIDENTS_LISTED_MAX)),
-    }),
-    [],
-  ),
-  'incidents.get': call<Incident>('read', { scope: visibleIncident })(v.object({ incidentId }), []),
-  /** The saved logs, sessions and host state. They hold users' data, so a viewer may not read them. */
-  'incidents.evidence': call<Evidence>('operate', { scope: visibleEvidence, ...READS_USER_DATA })(
-    v.object({ incidentId }),
-    [],
-  ),
-  /**
-   * Resolves once the cluster's unobserved time has been examined, with the sources that could not be read. `sinceMs`
-   * replaces the 24 hours before a first attach.
-   */
-  'incidents.catchUp': call<{ readonly unread: readonly UnreadSource[] }>('operate', NEEDS_NO_APPROVAL)(
-    v.object({ clusterId, sinceMs: v.exactOptional(timeMs) }),
-    [],
-    CATCH_UP_TIMEOUT_MS,
-  ),
-  /**
-   * Returns when a poll last showed a sign that becomes an issue if it lasts, such as a rising count of rejections,
-   * and whether the files of stopped members are being read, or a log that alone would show failing writes.
-   */
-  'incidents.suspicion': call<{ readonly atMs: number | null; readonly isReading: boolean }>('read', {
-    scope: 'cluster',
-  })(v.object({ clusterId }), []),
-  /** Adds a note under the caller's name, also to a resolved incident. */
-  'incidents.note': call<IncidentNote>('operate', { scope: 'cluster' })(
-    v.object({
-      incidentId,
-      text: marked(v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(NOTE_LIMITS.charactersMax)), 'text'),
-    }),
-    ['unavailable'],
-  ),
-  /** One self-contained file with summary, timeline, topology and charts. */
-  'incidents.report': call<{ readonly html: string }>('read', {
-    scope: 'cluster',
-    returnsPage: true,
-    file: 'by-caller',
-  })(v.object({ incidentId, language: v.picklist(REPORT_LANGUAGES) }), []),
-  /** For all clusters: publishes each open incident, then each one that opens, changes or resolves. */
-  'incidents.watch': stream<Incident>('read', { scope: visibleIncident })(v.object({}), {
-    policy: 'coalesce',
-    itemsMax: INCIDENTS_LISTED_MAX,
-  }),
-  /** Publishes each new notification, for a browser to show. */
-  'incidents.notifications': stream<IncidentNotification>('read', { scope: visibleItem })(v.object({}), {
-    policy: 'drop-oldest',
-    itemsMax: NOTIFICATIONS_QUEUED_MAX,
-  }),
-} as const

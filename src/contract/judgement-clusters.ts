@@ -1,18 +1,20 @@
-/** The judgement of an incident that spans clusters, and the part of it that a caller may see. */
+/** Sums up the judgements of an incident's accounts, and hides what a caller may not see of one. */
 import type { Sees } from './define'
+import { HOST_FAULTS } from './group-titles'
+import type { IncidentAccount, IncidentSubject } from './incidents'
 import { mapClaims, type JudgedLoss, type Judgement, type NextStep, type Proofs, type WriteImpact } from './judgement'
 import { judgementMessage } from './judgement-messages'
 
 const WRITE_STATES: readonly WriteImpact['state'][] = ['stopped', 'unknown', 'resumed', 'unaffected']
 
-/** Applications use the dependents, so the `store` counts only if its state is worse than theirs. */
-const worstWrites = (all: readonly Judgement[], store: Judgement | null): Judgement | undefined =>
-  [...all].sort(
-    (one, other) =>
-      WRITE_STATES.indexOf(one.writes.state) - WRITE_STATES.indexOf(other.writes.state) ||
-      Number(one === store) - Number(other === store) ||
-      (other.writes.downtime?.atMostMs ?? 0) - (one.writes.downtime?.atMostMs ?? 0),
-  )[0]
+const hasLost = ({ lostWrites }: Judgement): number => Number(lostWrites?.verdict === 'lost')
+
+/** Orders the worst first. */
+export const byImpact = (one: Judgement, other: Judgement): number =>
+  Number(other.writes.state === 'stopped') - Number(one.writes.state === 'stopped') ||
+  hasLost(other) - hasLost(one) ||
+  (other.writes.downtime?.atMostMs ?? 0) - (one.writes.downtime?.atMostMs ?? 0) ||
+  WRITE_STATES.indexOf(one.writes.state) - WRITE_STATES.indexOf(other.writes.state)
 
 /** Lower is more urgent. */
 function urgencyOf({ nextStep, writes, toRepair }: Judgement): number {
@@ -21,11 +23,21 @@ function urgencyOf({ nextStep, writes, toRepair }: Judgement): number {
   return writes.state === 'stopped' ? 0 : toRepair.length > 0 ? 1 : 3
 }
 
-/** `own` is that of the store, or of a host's first cluster. It gives the title, and wins a tie. */
-export function combineJudgements(own: Judgement, others: readonly Judgement[], { isStore = false } = {}): Judgement {
-  const all = [own, ...others]
-  const explained = all.find(({ cause }) => cause !== null) ?? own
-  const stopped = worstWrites(all, isStore ? own : null) ?? own
+/** The subject's own cause explains all accounts. That Quorate has lost sight of a member explains none. */
+function rankOfCause({ cause }: Judgement, subject: IncidentSubject): number {
+  if (cause === null || cause.kind === 'not-observed') return cause ? 2 : 3
+  return Number(!(subject.kind === 'host' ? cause.kind in HOST_FAULTS : cause.clusterId === subject.clusterId))
+}
+
+/** `first` gives the writes, and wins a tie. */
+export function combineJudgements(
+  first: IncidentAccount,
+  others: readonly IncidentAccount[],
+  subject: IncidentSubject,
+): Judgement {
+  const [own, accounts] = [first.judgement, [first, ...others]]
+  const all = accounts.map(({ judgement }) => judgement)
+  const explained = all.toSorted((one, other) => rankOfCause(one, subject) - rankOfCause(other, subject))[0] ?? own
   const losing = all.filter(({ lostWrites }) => lostWrites !== null)
   const withVerdict = (verdict: JudgedLoss['verdict']) =>
     losing.find(({ lostWrites }) => lostWrites?.verdict === verdict)
@@ -36,24 +48,30 @@ export function combineJudgements(own: Judgement, others: readonly Judgement[], 
   const sources = {
     title: all,
     cause: [explained],
-    writes: [stopped],
+    writes: [own],
     loss: [lost],
     toRepair: broken.length === 0 && isClear ? all : broken,
   }
   const proofsOf = (claim: keyof Proofs) => sources[claim].flatMap(({ proofs }) => proofs?.[claim] ?? [])
   // A dependent's step only points at the store, whose own step says more.
-  const acting = all.filter((each) => each === own || each.nextStep?.clusterId !== own.nextStep?.clusterId)
+  const acting = accounts.flatMap(({ clusterId, judgement }) =>
+    accounts.some((each) => each.clusterId !== clusterId && each.clusterId === judgement.nextStep?.clusterId)
+      ? []
+      : judgement,
+  )
   return {
     ...own,
     severity:
       (['critical', 'warning'] as const).find((each) => all.some(({ severity }) => severity === each)) ?? 'info',
     cause: explained.cause,
-    writes: stopped.writes,
     lostWrites: lost.lostWrites,
-    toRepair: all.flatMap(({ toRepair }) => toRepair),
+    // Members of different clusters are often named after the same host.
+    toRepair: accounts.flatMap(({ clusterName, judgement }) =>
+      judgement.toRepair.map((each) => ({ ...each, name: `${each.name} (${clusterName})` })),
+    ),
     ...(all.some(({ isFaultPresent }) => isFaultPresent) && { isFaultPresent: true }),
     ...(own.proofs && { proofs: mapClaims(proofsOf) }),
-    nextStep: acting.sort((one, other) => urgencyOf(one) - urgencyOf(other))[0]?.nextStep ?? null,
+    nextStep: acting.sort((one, other) => urgencyOf(one) - urgencyOf(other))[0]?.nextStep ?? own.nextStep,
     actions: all.flatMap(({ actions }) => actions).sort((one, other) => one.atMs - other.atMs),
   }
 }

@@ -5,7 +5,7 @@ import { formatNames } from '#core/observe/message-builders'
 import { formatBytes, formatDuration, messageText } from '#core/observe/messages'
 import { personOf } from './approvals'
 import { newMessages, QUOTATION_LINKS, type CountedLine, type Evidence } from './diagnosis'
-import { isSameAcknowledgement, type Acknowledgement, type Incident } from './incidents'
+import { isSameAcknowledgement, type Acknowledgement, type Incident, type IncidentAccount } from './incidents'
 import {
   CLAIMS,
   type DurationBounds,
@@ -13,6 +13,7 @@ import {
   type JudgedLoss,
   type Judgement,
   type Proof,
+  type Proofs,
   type RepairState,
   type TakenAction,
   type WriteImpact,
@@ -21,7 +22,7 @@ import { JUDGEMENT_MESSAGES, judgementMessage as message } from './judgement-mes
 import { entryText } from './logs'
 
 export interface IncidentField {
-  readonly id: 'cause' | 'writes' | 'lost-writes' | 'to-repair'
+  readonly id: 'cause' | 'writes' | 'leader' | 'lost-writes' | 'to-repair'
   readonly label: LocalizedMessage
   readonly value: LocalizedMessage
   readonly detail?: LocalizedMessage
@@ -49,6 +50,13 @@ export function boundsMessage({ atLeastMs, atMostMs }: DurationBounds): Localize
   const forMs = roundedUpMs(atMostMs)
   if (formatDuration(atLeastMs) === formatDuration(forMs)) return message('field.duration', { forMs })
   return message(atLeastMs === 0 ? 'field.duration.at-most' : 'field.duration.between', { atLeastMs, forMs })
+}
+
+function figureMessage({ atLeastMs, atMostMs }: DurationBounds, aboutMs: number | undefined): LocalizedMessage {
+  if (atLeastMs === atMostMs) return message('field.duration', { forMs: atMostMs })
+  return aboutMs === undefined
+    ? message('field.duration.at-most', { forMs: roundedUpMs(atMostMs) })
+    : message('field.duration.about', { forMs: aboutMs })
 }
 
 /** The polls before and after an outage add about this much to its upper bound. */
@@ -102,7 +110,7 @@ function writesContent(writes: WriteImpact, nowMs: number): Content {
         }
   if (isStartUnknown && downtime !== null)
     return { value: message('field.duration.at-least', { forMs: downtime.atLeastMs }), ...since }
-  const value = downtime === null ? message('field.writes.resumed') : boundsMessage(downtime)
+  const value = downtime === null ? message('field.writes.resumed') : figureMessage(downtime, writes.aboutMs)
   if (sinceMs === null || untilMs === null || untilMs - sinceMs < 1_000) return { value }
   return { value, detail: periodMessage(sinceMs, untilMs, downtime) }
 }
@@ -183,6 +191,13 @@ function causeContent(cause: JudgedCause | null, evidence: Evidence | null | und
   return { value: cause?.sentence ?? message('field.unknown'), ...(detail && { detail: quoted(detail) }) }
 }
 
+/** Returns what an incident did to one cluster: its outage, its new leader if it has one, and its loss. */
+export function accountFields({ judgement, failover }: Incident, nowMs: number): IncidentField[] {
+  const [, ...fields] = incidentFields(judgement, nowMs).filter(({ id }) => id !== 'to-repair')
+  const leader = failover && { label: message('field.leader'), value: message('field.leader.changed', failover) }
+  return leader ? fields.toSpliced(1, 0, { id: 'leader', ...leader }) : fields
+}
+
 /** Always the same four, in the order in which they are shown. With `evidence`, the cause may quote a log. */
 export function incidentFields(judgement: Judgement, nowMs: number, evidence?: Evidence | null): IncidentField[] {
   const { cause, writes, lostWrites } = judgement
@@ -206,9 +221,12 @@ const CLAIM_LABELS = {
   toRepair: 'field.repair',
 } as const
 
+const boundsSentence = ({ atLeastMs, atMostMs }: DurationBounds): LocalizedMessage =>
+  message('proof.writes.bounds', { atLeastMs, forMs: roundedUpMs(atMostMs) })
+
 /** Returns the proofs of each claim that has any. With `evidence`, a quoted cause has its line. */
 export function proofRows(
-  { proofs, cause }: Judgement,
+  { proofs, cause, writes: { downtime } }: Judgement,
   evidence?: Evidence | null,
 ): { readonly claim: (typeof CLAIMS)[number]; readonly label: LocalizedMessage; readonly proofs: readonly Proof[] }[] {
   const line = causeQuotation(cause, evidence)
@@ -220,10 +238,13 @@ export function proofRows(
       sentence: message('proof.linked', { linkKey: `field.cause.link.${line.link}`, name: line.member }),
       lineIds: [line.id],
     }
+  const [ofWrites] = proofs?.writes ?? []
+  const ofBounds = ofWrites && downtime && { ...ofWrites, atMs: null, lineIds: [], sentence: boundsSentence(downtime) }
+  const added: Partial<Record<keyof Proofs, Proof | false | null | undefined>> = { cause: ofLine, writes: ofBounds }
   return CLAIMS.map((claim) => ({
     claim,
     label: message(CLAIM_LABELS[claim]),
-    proofs: [...(proofs?.[claim] ?? []), ...(claim === 'cause' && ofLine ? [ofLine] : [])],
+    proofs: [...(proofs?.[claim] ?? []), added[claim]].filter((each) => !!each),
   })).filter((row) => row.proofs.length > 0)
 }
 
@@ -298,16 +319,37 @@ export function notificationMessages(
   ].filter((each) => each !== undefined)
 }
 
-/** Returns each field in which something happened, and what was done, as a label and a text. */
-export function fieldRows(
-  judgement: Judgement,
-  nowMs: number,
-  format: (message: LocalizedMessage) => string,
-  evidence?: Evidence,
-): (readonly [label: string, text: string])[] {
-  const rows = incidentFields(judgement, nowMs, evidence)
+type Row = readonly [label: string, text: string]
+type Format = (message: LocalizedMessage) => string
+
+const rowsOf = (fields: readonly IncidentField[], format: Format): Row[] =>
+  fields
     .filter(({ tone }) => tone !== 'none')
-    .map(({ label, value, detail }) => [format(label), format(value) + (detail ? ` (${format(detail)})` : '')] as const)
+    .map(({ label, value, detail }) => [format(label), format(value) + (detail ? ` (${format(detail)})` : '')])
+
+/** Returns a row for each cluster to which something has happened. */
+export const accountRows = (accounts: readonly IncidentAccount[], nowMs: number, format: Format): Row[] =>
+  accounts.flatMap((account): Row[] => {
+    const fields = accountFields(account, nowMs).map(({ detail: _detail, ...field }) => field)
+    const texts = rowsOf(fields, format).map(([first, second]) => format(message('title.colon', { first, second })))
+    return texts.length > 0 ? [[account.clusterName, texts.join(' · ')]] : []
+  })
+
+/** Returns each field in which something happened, and what was done. Accounts take the place of outage and loss. */
+export function fieldRows(
+  { judgement, accounts }: Pick<Incident, 'judgement' | 'accounts'>,
+  nowMs: number,
+  format: Format,
+  evidence?: Evidence,
+): Row[] {
+  const fields = incidentFields(judgement, nowMs, evidence)
+  const rows = accounts
+    ? [
+        ...rowsOf(fields.slice(0, 1), format),
+        ...accountRows(accounts, nowMs, format),
+        ...rowsOf(fields.slice(-1), format),
+      ]
+    : rowsOf(fields, format)
   const actions = judgement.actions.map((each) => format(actionMessage(each))).join('; ')
   return actions === '' ? rows : [...rows, [format(message('field.actions')), actions]]
 }

@@ -51,6 +51,8 @@ export interface WriteImpact {
   readonly isProvisional?: true
   /** The sum of the stops that have ended. */
   readonly downtime: DurationBounds | null
+  /** The one figure for `downtime`. Absent if clients may have waited much longer, so that only the bound holds. */
+  readonly aboutMs?: number
 }
 
 /** The best figure known: the former primary's own files outrank the polls. */

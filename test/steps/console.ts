@@ -177,5 +177,5 @@ export function nextStepOf(known: Console, world: World, situation: Situation, i
     leadership: history,
     situation,
   })
-  return judge(record).whole.nextStep
+  return judge(record).nextStep
 }

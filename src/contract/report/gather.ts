@@ -5,7 +5,8 @@ import { dayBoundaries, type DailyAvailability, type Span } from '../availabilit
 import type { ClusterInfo } from '../clusters'
 import type { ConsoleContract } from '../console'
 import type { CallName, InputOf, OutputOf } from '../define'
-import { INCIDENTS_LISTED_MAX, visibleIncident, type Incident } from '../incidents'
+import { partIn } from '../incident-groups'
+import { accountsOf, INCIDENTS_LISTED_MAX, type Incident } from '../incidents'
 import type { Run } from '../plans'
 import type { ReviewedFinding, Unchecked } from '../readiness'
 
@@ -41,10 +42,9 @@ export const REPORT_CALL = { timeoutMs: 100_000 } as const
 const CLUSTERS_AT_ONCE = 4
 
 /** The event of a loss has only an estimate. The former primary's files give the count, and what became of them. */
-function lossesOnHosts(incident: Incident, clusterId: string): ClusterReport['lostWrites'] {
-  const { what = [] } = visibleIncident(incident, (id) => id === clusterId) ?? {}
+function lossesOnHosts({ sinceMs, what }: Incident): ClusterReport['lostWrites'] {
   const [first, ...rest] = what.filter(({ key }) => key.startsWith('incident.found.'))
-  return first ? [{ atMs: incident.sinceMs, sentence: { ...first, rest: [...(first.rest ?? []), ...rest] } }] : []
+  return first ? [{ atMs: sinceMs, sentence: { ...first, rest: [...(first.rest ?? []), ...rest] } }] : []
 }
 
 async function gatherCluster(call: ReportCall, { id, name, engine }: Cluster, period: Span): Promise<ClusterReport> {
@@ -63,13 +63,14 @@ async function gatherCluster(call: ReportCall, { id, name, engine }: Cluster, pe
     read('operations', call('operations.list', { clusterId })),
     read('findings', call('readiness.get', { clusterId, isFresh: false })),
   ])
+  const own = (incidents ?? []).map((each) => partIn(each, id))
   return {
     id,
     name,
     engine,
     availability,
-    incidents: (incidents ?? []).toReversed(),
-    lostWrites: [...(losses?.events ?? []), ...(incidents ?? []).flatMap((each) => lossesOnHosts(each, id))]
+    incidents: own.toReversed(),
+    lostWrites: [...(losses?.events ?? []), ...own.flatMap(accountsOf).flatMap(lossesOnHosts)]
       .map(({ atMs, sentence }) => ({ atMs, sentence }))
       .sort((one, other) => one.atMs - other.atMs),
     operations: (runs ?? [])

@@ -55,7 +55,7 @@ function incidentRows(incident: Incident, nowMs: number, { language, message, du
   return [
     [formatDateTime(sinceMs), lasted, message(judgement.title)],
     ...what.filter(({ key }) => key.startsWith('incident.reconstructed')).map((each) => ['', '', message(each)]),
-    ...fieldRows(judgement, nowMs, message).map(([first, second]) => [
+    ...fieldRows(incident, nowMs, message).map(([first, second]) => [
       '',
       '',
       message(judgementMessage('title.colon', { first, second })),

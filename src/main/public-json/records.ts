@@ -131,11 +131,10 @@ function publicJudgement(judgement: Judgement, incidentId: string, nameOf: NameO
   }
 }
 
-/** With `evidence`, the diagnosis quotes its lines. */
-export const publicIncident = (
+const publicAccount = (
   {
     judgement,
-    clusterJudgements: _parts,
+    accounts: _accounts,
     escalationIds: _ids,
     noticedAtMs: _noticed,
     isOutOfSight: _isOutOfSight,
@@ -162,11 +161,15 @@ export const publicIncident = (
   uncompared: (incident.uncompared ?? []).map((each) => ({ ...each, sentence: formatInEnglish(each.sentence) })),
   acknowledgements: incident.acknowledgements ?? [],
   lostWrites: incident.lostWrites ?? [],
-  dependents: (incident.dependents ?? []).map(({ own: _own, ...each }) => ({
-    lostWrites: [],
-    ...each,
-    cluster: nameOf(each.clusterId),
-  })),
+  dependents: (incident.dependents ?? []).map((each) => ({ lostWrites: [], ...each, cluster: nameOf(each.clusterId) })),
+})
+
+/** With `evidence`, the diagnosis quotes its lines. */
+export const publicIncident = (incident: Incident, nameOf: NameOf, evidence?: Evidence) => ({
+  ...publicAccount(incident, nameOf, evidence),
+  ...(incident.accounts && {
+    accounts: incident.accounts.map(({ clusterName: _name, ...account }) => publicAccount(account, nameOf, evidence)),
+  }),
 })
 
 /** `noticedAt`, `kind` and `text` are as for a CSV file. */

@@ -1,6 +1,7 @@
 /** What one shift leaves to the next, and what reports leave out. */
 import { expect, test } from 'vitest'
-import { reportedParts, visibleIncident } from '#contract/incidents'
+import { visibleIncident } from '#contract/incident-groups'
+import { reportedParts } from '#contract/incidents'
 import { present } from '#core/base'
 import { formatIncident } from '#main/cli/alerts/format-incident'
 import { publicIncident } from '#main/public-json/records'

@@ -449,53 +449,45 @@ describe('a store that fails', () => {
   test.each<[string, (cluster: Standbys) => Standbys]>([
     ['cause', (each) => each.pass(10, { store: 'refused' }).pass(20, { primary: null })],
     ['effect', (each) => each.pass(6, { primary: null }).pass(14, { store: 'refused' })],
-  ])(
-    'makes one incident, and one notification for each cluster whose writes stop, if the %s is noticed first',
-    (_first, fail) => {
-      const cluster = stack()
-      const shown = new Map<string, Incident>()
-      expect(
-        cluster.evaluator.incidents.handlers['incidents.watch']({}, {
-          push: (each: Incident) => shown.set(each.id, each),
-        } as never),
-      ).toEqual(ok(expect.anything()))
-      fail(cluster)
-      expect(cluster.cards()).toEqual([
-        expect.stringMatching(
-          /^open: e1 went down\. There is no leader\. In orders, which depends on etcd: No member is primary\.$/,
-        ),
-      ])
-      expect([...shown.values()].filter(({ partOf }) => partOf === undefined)).toEqual(cluster.incidents())
-      cluster.pass(15, { store: 'ok' }).restart(0)
-      expect(cluster.pass(1).cards('c1')).toEqual([expect.stringMatching(/^open: e1/)])
-      cluster.pass(20, { primary: 'n1' })
-      expect(cluster.incidents()).toMatchObject([
-        {
-          clusterId: 'etcd',
-          cause: 'refused',
-          untilMs: expect.any(Number) as number,
-          dependents: [{ clusterId: 'c1', leaderlessSinceMs: null }],
-        },
-      ])
-      expect(cluster.incidents()[0]?.alertIds.filter((id) => id.startsWith('c1/'))).toHaveLength(2)
-      expect([cluster.incidents('c1'), cluster.incidents('etcd')]).toEqual([cluster.incidents(), cluster.incidents()])
-      for (const id of ['etcd', 'c1'])
-        expect(cluster.notified.flatMap((each) => (each.clusterId === id ? each.critical : []))).toEqual([true, false])
-    },
-  )
+  ])('makes one incident, which is notified once and ends once, if the %s is noticed first', (_first, fail) => {
+    const cluster = stack()
+    const shown = new Map<string, Incident>()
+    expect(
+      cluster.evaluator.incidents.handlers['incidents.watch']({}, {
+        push: (each: Incident) => shown.set(each.id, each),
+      } as never),
+    ).toEqual(ok(expect.anything()))
+    fail(cluster)
+    expect(cluster.incidents().map(({ judgement }) => formatInEnglish(judgement.title))).toEqual([
+      'Store etcd is unavailable: writes stopped in orders',
+    ])
+    expect([...shown.values()].filter(({ partOf }) => partOf === undefined)).toEqual(cluster.incidents())
+    cluster.pass(15, { store: 'ok' }).restart(0)
+    expect(cluster.pass(1).cards('c1')).toEqual([expect.stringMatching(/^open: In orders: .* In etcd: e1 went down/)])
+    cluster.pass(20, { primary: 'n1' })
+    expect(cluster.incidents()).toMatchObject([
+      {
+        subject: { kind: 'cluster', clusterId: 'etcd' },
+        untilMs: expect.any(Number) as number,
+        accounts: [{ clusterId: 'c1' }, { clusterId: 'etcd', cause: 'refused' }],
+        dependents: [{ clusterId: 'etcd', leaderlessSinceMs: null }],
+      },
+    ])
+    expect(cluster.incidents()[0]?.alertIds.filter((id) => id.startsWith('c1/'))).toHaveLength(2)
+    expect([cluster.incidents('c1'), cluster.incidents('etcd')]).toEqual([cluster.incidents(), cluster.incidents()])
+    expect(cluster.notified.filter(({ critical }) => !critical)).toHaveLength(1)
+  })
 
-  test('takes no failure with it that came before, or that outlasts it', () => {
+  test('takes no failure with it that came before, and stays open until its dependent is whole', () => {
     const cluster = stack()
       .pass(20, { down: { n2: 'refused' } })
       .pass(5, { store: 'refused' })
       .pass(10, { down: { n2: 'refused', n3: 'refused' } })
-    expect(cluster.incidents()).toMatchObject([{ nodeIds: ['n2'] }, { nodeIds: ['e1'] }])
-    expect(
-      cluster
-        .pass(40, { store: 'ok' })
-        .cards()
-        .map((card) => card.slice(0, 8)),
-    ).toEqual(['open: n2', 'over: e1', 'open: n3'])
+    expect(cluster.incidents()).toMatchObject([
+      { nodeIds: ['n2'] },
+      { accounts: [{ nodeIds: ['n3'] }, { nodeIds: ['e1'] }] },
+    ])
+    expect(cluster.pass(40, { store: 'ok' }).incidents()).toMatchObject([{ untilMs: null }, { untilMs: null }])
   })
 
   test('leaves the incident to the dependent cluster when its history is deleted', () => {

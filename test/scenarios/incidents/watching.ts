@@ -109,7 +109,13 @@ export class Watching {
     const engineMetrics = () =>
       ENGINES.find(({ id }) => id === this.kind)?.metrics?.filter((each) => typeof each !== 'string') ?? []
     const shared = { options, describe: cluster, thresholds: () => DEFAULT_THRESHOLDS }
-    const [anomalies, notifier] = [new Anomalies(engineMetrics), new Notifier(options, () => SETTINGS_DEFAULTS)]
+    const anomalies = new Anomalies(engineMetrics)
+    const notifier: Notifier = new Notifier({
+      options,
+      settings: () => SETTINGS_DEFAULTS,
+      nameOf: (id) => cluster(id).name,
+      find: (id) => evaluator.incidents.find(id),
+    })
     const recorder = new Recorder({
       nameOf: () => undefined,
       currentMoment: () => undefined,
@@ -129,7 +135,7 @@ export class Watching {
       cluster,
       pollIntervalMs: () => 500,
       anomalies,
-      notify: (incident, messages) => notifier.notify(incident, messages, cluster(incident.clusterId).name),
+      notify: (incident, messages) => notifier.onAccount(incident, messages),
       hosts: () => this.hosts,
       collections: inMemoryCollections(),
       lab: () => this.lab,
@@ -139,6 +145,7 @@ export class Watching {
       maintenance: () => this.maintenance,
       onPlanned: (id) => this.live.markPlannedChange(id),
     })
+    evaluator.incidents.watch((incident) => notifier.onIncident(incident))
     const readActivity = () => Promise.resolve(fail('unavailable', 'No activity is recorded.'))
     const reports = reportHandlers({ ...shared, recorder, incidents: evaluator.incidents, engineMetrics, readActivity })
     const live = createLive({

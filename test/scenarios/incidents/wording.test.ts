@@ -56,7 +56,7 @@ test('rules', () => {
     ['pg2', 'orders-postgres-2.databases.svc.cluster.example.internal:5432'].flatMap((name) =>
       [{}, STOPPED].flatMap((writes) => {
         const facts = { members: [{ ...member('pg2', null), name }], symptoms: [symptom(code, { advice })], verbs: [] }
-        return problemsOf(advice, judge(recordOf({ head: headOf(code, { advice }) }, { ...facts, ...writes })).whole)
+        return problemsOf(advice, judge(recordOf({ head: headOf(code, { advice }) }, { ...facts, ...writes })))
       }),
     ),
   )
@@ -66,7 +66,7 @@ test('rules', () => {
 test('causes', () => {
   const keys = Object.keys(CAUSE_MESSAGES).filter((key) => !/\.(remedy|saved|unread)\./.test(key))
   const problems = keys.flatMap((key) => {
-    const { whole } = judge(recordOf(diagnosed(key.slice('diagnosis.'.length))))
+    const whole = judge(recordOf(diagnosed(key.slice('diagnosis.'.length))))
     return whole.nextStep ? problemsOf(key, whole) : `${key} has no step`
   })
   expect(problems).toEqual([])

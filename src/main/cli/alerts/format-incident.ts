@@ -1,9 +1,24 @@
 /** An incident as text. Its judgement decides what is said. */
 import type { Evidence } from '#contract/diagnosis'
-import { changeCaveats, changeTime, isNoLongerObserved, reportedParts, type Incident } from '#contract/incidents'
+import {
+  affectedClusterIds,
+  changeCaveats,
+  changeTime,
+  isNoLongerObserved,
+  reportedParts,
+  type Incident,
+  type IncidentAccount,
+} from '#contract/incidents'
 import type { NextStep } from '#contract/judgement'
 import { allowingCommand, commandOf } from '#contract/judgement-command'
-import { deedsOf, formatLasted, incidentFields, titleSentence } from '#contract/judgement-fields'
+import {
+  accountFields,
+  deedsOf,
+  formatLasted,
+  incidentFields,
+  titleSentence,
+  type IncidentField,
+} from '#contract/judgement-fields'
 import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
 import { isUndated } from '#contract/logs'
 import type { LostCommits } from '#contract/lost-writes'
@@ -33,13 +48,18 @@ export function durationOf(incident: Incident): string {
   return formatLasted(incident, formatDuration, formatInEnglish) ?? state
 }
 
+export const clusterNamesOf = (incident: Incident, nameOf: NameOf): string =>
+  affectedClusterIds(incident)
+    .map((id) => nameOf(id))
+    .join(', ')
+
 function headerLines(incident: Incident, nameOf: NameOf, isStored: boolean): string[] {
-  const { judgement, untilMs, dependents = [] } = incident
+  const { judgement, untilMs } = incident
   const start = startOf(incident)
   const period = untilMs === null ? `since ${start}` : `${start} to ${briefTime(untilMs)}`
   const facts = [
     bySeverity(judgement.severity),
-    [incident, ...dependents].map(({ clusterId }) => nameOf(clusterId)).join(', '),
+    clusterNamesOf(incident, nameOf),
     ...(isUndated(incident.sinceMs) ? [] : [period, durationOf(incident)]),
     ...(isNoLongerObserved(incident) ? ['no longer observed'] : []),
     ...(incident.reconstructed ? ['reconstructed'] : []),
@@ -51,15 +71,28 @@ function headerLines(incident: Incident, nameOf: NameOf, isStored: boolean): str
   )
 }
 
-/** Log files cannot tell what is still to repair. */
-const fieldRows = ({ judgement, clusterId }: Incident, nowMs: number, evidence: Evidence | undefined): string[][] =>
+const painted = ({ value, detail, tone }: IncidentField): string =>
+  paint(tone === 'critical' ? tone : undefined, formatInEnglish(value)) +
+  (detail ? ` (${formatInEnglish(detail)})` : '')
+
+/** Log files cannot tell what is still to repair. With several clusters, a table has the outages and losses. */
+const fieldRows = (
+  { judgement, clusterId, accounts }: Incident,
+  nowMs: number,
+  evidence: Evidence | undefined,
+): string[][] =>
   incidentFields(judgement, nowMs, evidence)
-    .filter(({ id }) => id !== 'to-repair' || clusterId !== LOG_FILES_CLUSTER_ID)
-    .map(({ label, value, detail, tone }) => [
-      formatInEnglish(label),
-      paint(tone === 'critical' ? tone : undefined, formatInEnglish(value)) +
-        (detail ? ` (${formatInEnglish(detail)})` : ''),
-    ])
+    .filter(({ id }) => (id === 'to-repair' ? clusterId !== LOG_FILES_CLUSTER_ID : id === 'cause' || !accounts))
+    .map((field) => [formatInEnglish(field.label), painted(field)])
+
+function formatAccounts(accounts: readonly IncidentAccount[], nowMs: number): string {
+  const rows = accounts.map((account) => {
+    const fields = accountFields(account, nowMs).map(({ detail: _detail, ...field }) => field)
+    const cells = ['leader', 'writes', 'lost-writes'].map((id) => fields.find((each) => each.id === id))
+    return [account.clusterName, ...cells.map((field) => (field ? painted(field) : '-'))]
+  })
+  return formatTable([['CLUSTER', 'NEW LEADER', 'WRITES STOPPED', 'LOST WRITES'], ...rows])
+}
 
 /** Where its lost writes are saved, as HOST:PATH. */
 export const savedPlaces = (incident: Incident): string[] =>
@@ -89,7 +122,7 @@ const formatBriefly = (incident: Incident, nameOf: NameOf): string =>
   [
     ...wrapped(
       oneLine(
-        `Incident ${shownIdOf(incident)} in ${nameOf(incident.clusterId) ?? ''}: ${bySeverity(incident.judgement.severity, formatInEnglish(incident.judgement.title))}`,
+        `Incident ${shownIdOf(incident)} in ${clusterNamesOf(incident, nameOf)}: ${bySeverity(incident.judgement.severity, formatInEnglish(incident.judgement.title))}`,
       ),
       2,
     ),
@@ -142,6 +175,7 @@ export function formatIncident(
   ]
   return [
     headerLines(incident, nameOf, isStored).join('\n'),
+    ...(incident.accounts ? [formatAccounts(incident.accounts, nowMs)] : []),
     formatColumns([
       ...fieldRows(incident, nowMs, evidence),
       ...savedPlaces(incident).map((place) => ['Saved in', place]),

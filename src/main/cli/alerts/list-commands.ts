@@ -13,7 +13,7 @@ import { tableOutcome, abort, must, printed, type Outcome } from '../outcome'
 import { bySeverity } from '../tones'
 import { acknowledgeCommand } from './acknowledge'
 import { incidentsSince, shownIdOf } from './find-incident'
-import { durationOf, startOf } from './format-incident'
+import { clusterNamesOf, durationOf, startOf } from './format-incident'
 import { noteCommand, reportCommand } from './handover'
 import { receiversCommand } from './receivers'
 import { exportCommand } from './recordings'
@@ -46,7 +46,7 @@ const readIncidents: ListReader = async (context, fromMs) => {
   const rows = incidents.map((each) => [
     shownIdOf(each),
     startOf(each),
-    nameOf(each.clusterId) ?? '',
+    clusterNamesOf(each, nameOf),
     bySeverity(each.judgement.severity),
     `${durationOf(each)}${isAwaiting(each) ? ', unacknowledged' : ''}`,
     each.judgement.cause?.kind ?? 'unknown',

@@ -5,7 +5,7 @@ import type { ClusterStatus } from '#contract/clusters'
 import { newMessages, quotedLines, quotedSessions, unreadMessage } from '#contract/diagnosis'
 import type { Incident } from '#contract/incidents'
 import { commandOf } from '#contract/judgement-command'
-import { actionMessage, incidentFields } from '#contract/judgement-fields'
+import { accountRows, actionMessage, incidentFields } from '#contract/judgement-fields'
 import { SEVERITIES } from '#contract/receivers'
 import { fullNameOf } from '#contract/sites'
 import { formatInEnglish } from '#console/engines/messages'
@@ -128,6 +128,7 @@ const explanation = defineTool({
       cluster: nameOf(incident.clusterId),
       ...incidentRow(incident),
       alsoAffects: incident.dependents?.map(({ clusterId }) => nameOf(clusterId)),
+      clusters: incident.accounts && Object.fromEntries(accountRows(incident.accounts, atMs, formatInEnglish)),
       occurrences,
       ...Object.fromEntries(fields),
       savedIn: savedPlaces(incident).join(', ') || undefined,

@@ -1,5 +1,6 @@
 /** Has `diagnosis` capture the evidence of each incident, and stores the diagnosis that results. */
-import { affectedClusterIds, untilRecovery } from '#contract/incidents'
+import { partIn } from '#contract/incident-groups'
+import { untilRecovery } from '#contract/incidents'
 import type { IncidentPorts } from '../diagnosis/causes'
 import { isMisdirected } from '../diagnosis/causes/symptoms'
 import type { DiagnosisModule } from '../diagnosis/module'
@@ -15,7 +16,7 @@ function earlierIncidentsIn(incidents: Incidents): IncidentPorts['earlierOf'] {
       answers.get(key) ??
       incidents
         .list({ clusterId, fromMs, toMs, limit: 20 })
-        .map(untilRecovery)
+        .map((each) => untilRecovery(partIn(each, clusterId)))
         .flatMap(({ sinceMs, untilMs }) => (untilMs !== null && untilMs < toMs ? { sinceMs, untilMs } : []))
     answers.set(key, periods)
     queueMicrotask(() => answers.delete(key))
@@ -31,13 +32,11 @@ export function captureEvidence(
 ): () => void {
   const ports: IncidentPorts = {
     alertsOf: (incident) =>
-      affectedClusterIds(incident)
-        .flatMap((clusterId) => health.open(clusterId))
-        .filter((alert) => incident.alertIds.includes(alert.id) && !isMisdirected(alert)),
+      health.open(incident.clusterId).filter((alert) => incident.alertIds.includes(alert.id) && !isMisdirected(alert)),
     earlierOf: earlierIncidentsIn(incidents),
     publish: (incidentId, diagnosis) => incidents.setDiagnosis(incidentId, diagnosis),
   }
-  return incidents.watch((card) => {
+  return incidents.watchAccounts((card) => {
     const incident = untilRecovery(card)
     causes.onIncident(incident, ports)
     changes.onIncident(incident, (comparison) => incidents.setComparison(incident.id, comparison))

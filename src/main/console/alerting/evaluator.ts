@@ -147,7 +147,7 @@ export class Evaluator {
       },
     })
     this.incidents = this.openIncidents()
-    this.incidents.watch(({ clusterId, cost: { leaderlessSinceMs } }) => {
+    this.incidents.watchAccounts(({ clusterId, cost: { leaderlessSinceMs } }) => {
       if (leaderlessSinceMs !== null) ports.recorder.history?.writes.backdate(clusterId, leaderlessSinceMs)
     })
     ports.recorder.recorded.subscribe((event) => this.onEvent(event))
@@ -156,7 +156,7 @@ export class Evaluator {
   /** The listener is called synchronously, and must not throw. */
   subscribe(listener: (happening: Happening) => void): void {
     let isRestored = true
-    this.incidents.watch((incident) => listener({ incident, isRestored }))
+    this.incidents.watchAccounts((incident) => listener({ incident, isRestored }))
     isRestored = false
     this.happenings.subscribe(listener)
   }

@@ -2,7 +2,8 @@
 import type { LogFilesRequest } from '#contract/log-files'
 import { controlledServices } from '#contract/operation-settings'
 import { CONSOLE_ALERTS_ID, type AlertState } from '#contract/health'
-import { untilRecovery, type incidentsContract } from '#contract/incidents'
+import type { incidentsContract } from '#contract/incident-calls'
+import { untilRecovery } from '#contract/incidents'
 import type { lostWritesContract } from '#contract/lost-writes'
 import { isRunning } from '#contract/plans'
 import { fail, ok, t } from '#core/base'
@@ -82,7 +83,12 @@ export class AlertingModule implements Module {
     const { options, settings, ha, resources, clock } = modules.platform
     const { registry, live, recorder, describe, thresholds, pollIntervalMs } = modules.clusters
     this.#modules = modules
-    this.notifier = new Notifier(options, settings.get)
+    this.notifier = new Notifier({
+      options,
+      settings: settings.get,
+      nameOf: (id) => registry.get(id)?.name ?? id,
+      find: (id) => this.incidents.find(id),
+    })
     const silences = resources.of(silenceResource)
     this.evaluator = new Evaluator({
       nowMs: clock.expiry(() => silences.all().map(({ untilMs }) => untilMs)),
@@ -106,7 +112,7 @@ export class AlertingModule implements Module {
       foreseen: (clusterId, days) => modules.foresight.outlook.issuesOf(clusterId, days),
       anomalies: modules.foresight.anomalies,
       onPlanned: (clusterId) => live.markPlannedChange(clusterId),
-      notify: (incident, messages) => this.notifier.notify(incident, messages, registry.get(incident.clusterId)?.name),
+      notify: (incident, messages) => this.notifier.onAccount(incident, messages),
     })
     clock.onJump(({ byMs }) => this.evaluator.onClockJump(byMs))
     this.health = this.evaluator.health
@@ -132,6 +138,7 @@ export class AlertingModule implements Module {
     )
     this.health.onChange(() => this.badge.refresh())
     this.incidents.watch(() => this.badge.refresh())
+    this.incidents.watch((incident) => this.notifier.onIncident(incident))
     this.#register()
   }
 
@@ -232,7 +239,7 @@ export class AlertingModule implements Module {
     if (this.#modules.clusters.activeRecorder) {
       const { operations } = this.#modules.operations
       this.#lostWrites = operations.countLostWrites((...found) => this.incidents.recordWrites(...found))
-      this.incidents.watch((incident) => this.#lostWrites?.onIncident(incident))
+      this.incidents.watchAccounts((incident) => this.#lostWrites?.onIncident(incident))
       this.incidents.reconstructed.subscribe((incident) => this.#lostWrites?.onIncident(incident))
     }
     this.#stops = [

@@ -1,7 +1,8 @@
 /** The status of all clusters, ranked as in the overview. Summaries are rendered here, so the CLI loads no catalog. */
 import type { ClusterInfo, ClusterStatus, ClusterView, StatusReport } from '#contract/clusters'
 import { awaitsAcknowledgement } from '#contract/health'
-import { affectedClusterIds, INCIDENTS_LISTED_MAX, type Incident } from '#contract/incidents'
+import { openPartsIn } from '#contract/incident-groups'
+import { INCIDENTS_LISTED_MAX, type Incident } from '#contract/incidents'
 import {
   isClusterSilenced,
   isOnlySlow,
@@ -43,7 +44,7 @@ export function createStatusJudge({ alerting, isLive }: Pick<ReportSources, 'ale
       alerts: alerting.health
         .open(cluster.id)
         .filter((each) => (isLive ? each.phase === 'firing' : awaitsAcknowledgement(each))),
-      incidents: incidents.filter((each) => each.untilMs === null && affectedClusterIds(each).includes(cluster.id)),
+      incidents: openPartsIn(incidents, cluster.id),
     }
     return { status: withOpenRecords(derivedStatus(cluster, view, atMs), open), open }
   }

@@ -3,7 +3,8 @@ import type { ClusterInfo } from '#contract/clusters'
 import { hasAccess, type Sees } from '#contract/define'
 import { visibleEvidence, type Evidence } from '#contract/diagnosis'
 import { HOSTS_HISTORY_ID } from '#contract/hosts'
-import { affectedClusterIds, visibleIncident, type Incident } from '#contract/incidents'
+import { groupedIncident, visibleIncident } from '#contract/incident-groups'
+import { accountsOf, affectedClusterIds, type Incident } from '#contract/incidents'
 import type { LostCommits } from '#contract/lost-writes'
 import type { Run } from '#contract/plans'
 import { fail, isSameName, ok, redactFields, t, TextError, type Result } from '#core/base'
@@ -72,10 +73,20 @@ function hostsAt(atMs: number, clusterIds: readonly string[], { history, hostsOf
 
 /** The last is its present state. What became known after `endMs` is dated then. */
 function* revisionEntries(whole: Incident, history: History, sees: Sees, endMs: number): Generator<Entry> {
-  const stored = inStores(history, ({ incidents }) => incidents.revisions(whole.id))
+  const stored = accountsOf(whole)
+    .flatMap(({ id }) => inStores(history, ({ incidents }) => incidents.revisions(id)))
+    .sort((one, other) => one.atMs - other.atMs)
+  const cards = new Map<string, Incident>()
   const earlier = stored.slice(0, -1).flatMap(({ atMs, state }) => {
     const record = atMs < endMs ? upgradeIncident(state) : undefined
-    return record ? { atMs, card: toIncidentCard(record) } : []
+    if (record === undefined) return []
+    cards.set(record.id, toIncidentCard(record))
+    const accounts = (whole.accounts ?? []).flatMap(({ id, clusterName, isStore }) => {
+      const card = cards.get(id)
+      return card ? { ...card, clusterName, isStore } : []
+    })
+    const card = whole.subject ? groupedIncident(whole.id, whole.subject, accounts) : cards.get(record.id)
+    return card ? { atMs, card } : []
   })
   const present = { atMs: Math.min(endMs, stored.at(-1)?.atMs ?? whole.sinceMs), card: whole }
   for (const { atMs, card } of [...earlier, present]) {

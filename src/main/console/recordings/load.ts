@@ -114,8 +114,10 @@ class Loader {
     this.#sealSamples()
   }
 
-  #revise({ atMs, incident: { clusterJudgements: _ofClusters, ...incident } }: EntryValues['incident']): void {
-    this.revisions.push({ atMs, incident: { ...incident, judgement: withoutAction(incident.judgement) } })
+  #revise({ atMs, incident }: EntryValues['incident']): void {
+    const inert = <Card extends Incident>(card: Card): Card => ({ ...card, judgement: withoutAction(card.judgement) })
+    const accounts = incident.accounts?.map(inert)
+    this.revisions.push({ atMs, incident: { ...inert(incident), ...(accounts && { accounts }) } })
     bound(this.revisions.length, LIMITS.revisionsMax)
   }
 

@@ -1,7 +1,7 @@
 /** The calls and streams about all clusters, with what the mirrors hold added. None of them uses a link. */
 import { SECTIONS, type ClusterStatus } from '#contract/clusters'
 import type { ConsoleContract } from '#contract/console'
-import { affectedClusterIds } from '#contract/incidents'
+import { openPartsIn } from '#contract/incident-groups'
 import { isClusterSilenced, isOnlySlow, rankOf, sectionOf, withOpenRecords } from '#contract/ranking'
 import { isSilenceActive } from '#contract/silences'
 import { siteOf } from '#contract/sites'
@@ -42,11 +42,11 @@ function statusRowsOf(sites: SitesView, site: OpenSite, atMs: number): ClusterSt
   const { link, mirror } = site
   const silences = link.isUp ? mirror.silences.filter((each) => isSilenceActive(each, atMs)) : []
   const alerts = link.isUp ? mirror.alerts.filter(({ phase }) => phase === 'firing') : []
-  const incidents = link.isUp ? mirror.incidents.values().filter(({ untilMs }) => untilMs === null) : []
+  const incidents = link.isUp ? [...mirror.incidents.values()] : []
   return mirror.clusters.map((cluster) => {
     const open = {
       alerts: alerts.filter(({ clusterId }) => clusterId === cluster.id),
-      incidents: incidents.filter((each) => affectedClusterIds(each).includes(cluster.id)),
+      incidents: openPartsIn(incidents, cluster.id),
     }
     const own = sites.statusOf(site, cluster.id)
     const status = withOpenRecords(own, open)

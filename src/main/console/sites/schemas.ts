@@ -4,7 +4,7 @@ import { ROLES } from '#contract/access'
 import { clusterId, timeMs } from '#contract/fields'
 import { diagnosisSchema } from '#contract/diagnosis'
 import { mapClaims } from '#contract/judgement'
-import { acknowledgementSchema, INCIDENTS_LISTED_MAX } from '#contract/incidents'
+import { acknowledgementSchema, INCIDENTS_LISTED_MAX, subjectSchema } from '#contract/incidents'
 import { PEAK_FIGURES, PEAK_LIMITS, PEAK_UNITS } from '#contract/peaks'
 import { MEMBER_LABELS } from '#contract/roster'
 import { SITE_LIMITS, siteAddressSchema } from '#contract/sites'
@@ -148,11 +148,11 @@ const judgement = v.looseObject({
   actions: v.array(v.looseObject({ atMs: number, title: translations })),
 })
 
-export const incidentSchema = v.looseObject({
+const accountSchema = v.looseObject({
   id,
   clusterId,
   judgement,
-  clusterJudgements: v.exactOptional(v.array(v.object({ clusterId, judgement }))),
+  failover: v.exactOptional(v.object({ from: v.string(), to: v.string() })),
   sinceMs: number,
   untilMs: v.nullable(number),
   need: v.picklist(['needs-you', 'watch']),
@@ -167,6 +167,13 @@ export const incidentSchema = v.looseObject({
   diagnosis: v.exactOptional(diagnosisSchema),
   cost: v.looseObject({}),
   counts: v.looseObject({}),
+})
+export const incidentSchema = v.looseObject({
+  ...accountSchema.entries,
+  subject: v.exactOptional(subjectSchema),
+  accounts: v.exactOptional(
+    v.array(v.looseObject({ ...accountSchema.entries, clusterName: v.string(), isStore: v.boolean() })),
+  ),
   dependents: v.exactOptional(v.array(v.looseObject({ clusterId }))),
 })
 export const incidentsSchema = list(incidentSchema, INCIDENTS_LISTED_MAX)

@@ -185,6 +185,21 @@ export const RESOURCES = {
     reconstructed: v.optional(
       described(object, 'The unobserved period in which it happened: `fromMs`, `toMs`, `reason`.'),
     ),
+    failover: v.optional(
+      described(object, 'The names of the first leader that was replaced and of the latest: `from`, `to`.'),
+    ),
+    subject: v.optional(
+      described(
+        object,
+        'With `accounts`: `kind` is `host`, with `name` and `isSilent`, or `cluster`, with the store’s `clusterId`.',
+      ),
+    ),
+    accounts: v.optional(
+      described(
+        objects,
+        'If it spans clusters: the incident of each cluster alone, with `isStore`. The keys for one cluster describe the first.',
+      ),
+    ),
     likelyCause: text,
     diagnosis: v.nullable(v.looseObject({ cause: text, summary: text, chain: objects, unread: objects })),
     advice: described(text, 'The text of `nextStep`, or empty.'),

@@ -10,7 +10,6 @@ import type { PastFindings } from '../../diagnosis/past'
 import { findBackfilledEpisodes } from '../../diagnosis/past/backfilled'
 import type { Period } from '../../diagnosis/past/evidence'
 import type { Episode } from '../../diagnosis/past/episodes'
-import type { EnginesModule } from '../../engines/module'
 import type { ClusterUpdate } from '../../module'
 import type { OperationsModule } from '../../operations/module'
 import { runsForCommand } from '../../options'
@@ -21,7 +20,6 @@ import { INCIDENT_LIMITS } from '../incidents/limits'
 import { takeoverMessage } from '../incidents/reconstruction'
 import { Gaps, LOOK_BACK_MS, storedGapsSchema, type EndedGap } from './gaps'
 import { Placement, type Findings } from './placement'
-import { blamesStore, coincides } from './store-outage'
 
 const LIMITS = {
   /** Clusters that are read at once. */
@@ -42,7 +40,6 @@ interface Needs {
   readonly platform: PlatformModule
   readonly clusters: ClustersModule
   readonly operations: OperationsModule
-  readonly engines: EnginesModule
   readonly diagnosis: DiagnosisModule
 }
 
@@ -97,7 +94,6 @@ export class CatchUp {
       if (placement.isWaiting || this.#incidents.hasOpen(clusterId)) placement.step(atMs)
       if (placement.isExpired(atMs)) watched.placements.delete(key)
     }
-    if (watched.placements.size > 0 && this.#incidents.hasOpen(clusterId)) this.#joinStore(watched)
     if (ended !== null || Math.abs(atMs - watched.checkedAtMs) >= LIMITS.checkMs) this.#readDue(watched, atMs)
   }
 
@@ -340,36 +336,10 @@ export class CatchUp {
 
   #place(watched: Watched, ended: EndedGap, findings: Findings): void {
     const { clusterId, placements } = watched
-    const { platform, engines } = this.#modules
+    const { platform } = this.#modules
     const placement = this.#placementOf(clusterId, findings)
     watched.isMuted ||= !platform.ha.mayNotify()
     placements.set(ended, placement)
     placement.step(platform.options.nowMs())
-    // Either the store or its dependent may be read first.
-    for (const each of this.#watched.values())
-      if (each === watched || engines.dependencies.dependencyOf(each.clusterId) === clusterId) this.#joinStore(each)
-  }
-
-  /** Makes what a cluster suffered from its store's outage in the latest gap a part of the store's incident. */
-  #joinStore({ clusterId, gaps }: Watched): void {
-    const { engines, clusters } = this.#modules
-    const storeId = engines.dependencies.dependencyOf(clusterId)
-    const fromMs = gaps.ended.at(-1)?.gap.fromMs
-    if (storeId === null || fromMs === undefined) return
-    const nameOf = (id: string): string => clusters.registry.get(id)?.name ?? id
-    const recordsOf = (id: string) =>
-      this.#incidents.recordsSince(id, fromMs).filter(({ isDraft, partOf }) => !isDraft && partOf === undefined)
-    for (const record of recordsOf(clusterId).filter(blamesStore)) {
-      const parent = recordsOf(storeId).find((each) => coincides(each, record))
-      if (parent === undefined || parent.dependents?.some(({ kept }) => kept.id === record.id)) continue
-      const relation = { storeName: nameOf(storeId) }
-      if (record.untilMs === null) this.#incidents.join(record, parent, relation)
-      else if ((parent.dependents?.length ?? 0) < INCIDENT_LIMITS.dependentsMax) {
-        // `join` would announce both to receivers and functions, although they are over.
-        record.partOf = parent.id
-        parent.dependents = [...(parent.dependents ?? []), { name: nameOf(clusterId), ...relation, kept: record }]
-        for (const each of [parent, record]) this.#incidents.saveReconstructed(each)
-      }
-    }
   }
 }

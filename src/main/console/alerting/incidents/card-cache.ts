@@ -1,7 +1,7 @@
 /** Judges an incident and builds its card only when its record has changed. */
 import type { Incident } from '#contract/incidents'
 import { describeUnobservedTime, toIncidentCard } from './card'
-import type { BaseIncidentRecord, IncidentRecord } from './incident-record'
+import type { IncidentRecord } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
 
 export interface CachedCard {
@@ -16,7 +16,7 @@ export interface CachedCard {
 const cards = new WeakMap<IncidentRecord, CachedCard>()
 
 /** No card shows the omitted times. */
-function withoutClocks(record: BaseIncidentRecord): unknown {
+function withoutClocks(record: IncidentRecord): unknown {
   const { causeAtMs: _causeAtMs, graveAtMs: _graveAtMs, calmAtMs: _calmAtMs, blindness, ...others } = record
   const checkpoint = blindness && Math.floor(blindness.forMs / INCIDENT_LIMITS.unsavedMs)
   return [others, blindness?.isWhole, blindness?.members, checkpoint]
@@ -24,11 +24,7 @@ function withoutClocks(record: BaseIncidentRecord): unknown {
 
 /** Returns the same object while the card would be the same. */
 export function cachedCardOf(record: IncidentRecord): CachedCard {
-  const { dependents, ...own } = record
-  const state = JSON.stringify([
-    withoutClocks(own),
-    dependents?.map((each) => ({ ...each, kept: withoutClocks(each.kept) })),
-  ])
+  const state = JSON.stringify(withoutClocks(record))
   const unobservedMs = Number(describeUnobservedTime(record)?.parameters['forMs'] ?? 0)
   const known = cards.get(record)
   if (known?.state === state && known.unobservedMs === unobservedMs) return known

@@ -1,5 +1,5 @@
-/** Builds the card of an incident from its account, and from what a console has tracked of it. */
-import { INCIDENT_PART_KINDS, type Incident, type IncidentChange, type IncidentCost } from '#contract/incidents'
+/** Builds the card of one cluster's incident from its account, and from what a console has tracked of it. */
+import type { Incident, IncidentChange, IncidentCost } from '#contract/incidents'
 import { judgementMessage } from '#contract/judgement-messages'
 import { withoutManagerName, type LocalizedMessage } from '#core/observe'
 import { TIMING } from '../../diagnosis/causes/capture'
@@ -103,61 +103,10 @@ function lostWritesOf({ losses = [] }: Tracked): Pick<Incident, 'lostWrites'> {
   return lostWrites.length === 0 ? {} : { lostWrites }
 }
 
-const dependentsByCluster = ({ dependents = [] }: Tracked) =>
-  [...new Set(dependents.map(({ kept: record }) => record.clusterId))].map(
-    (id) => [id, dependents.filter(({ kept: record }) => record.clusterId === id)] as const,
-  )
-
-function describeDependents(owner: Tracked): LocalizedMessage[] {
-  return dependentsByCluster(owner).flatMap(([, all]) => {
-    if (all[0]?.host !== undefined) {
-      const [{ name: cluster, kept }, records] = [all[0], all.map((each) => each.kept)]
-      const { key: firstKey, parameters, localized } = kept.head.sentence
-      return [
-        {
-          ...incidentMessage('incident.dependent.host', { ...parameters, cluster, firstKey }),
-          ...(localized && { localized }),
-        },
-        ...records.flatMap(describeWrites).filter((each) => each !== null),
-      ]
-    }
-    const names = { cluster: all[0]?.name ?? '', store: all[0]?.storeName ?? '' }
-    const [first, ...rest] = all.flatMap(({ kept: record }) => describeWrites(record)).filter((each) => each !== null)
-    return first === undefined
-      ? [incidentMessage('incident.dependent', names)]
-      : [incidentMessage('incident.dependent.struck', { ...first.parameters, ...names, firstKey: first.key }), ...rest]
-  })
-}
-
-const causeOf = ({ head }: Tracked): Pick<Incident, 'cause' | 'nodeIds' | 'advice'> => ({
-  cause: head.cause,
-  nodeIds: [...head.nodeIds],
-  advice: withoutManagerName(head.advice),
-})
-
-function dependentsOf(owner: Tracked): Pick<Incident, 'dependents'> {
-  const entries = dependentsByCluster(owner).map(([clusterId, all]) => {
-    const costs = all.map(({ kept: record }) => costOf(record))
-    const leaderlessSinceMs = costs.find((each) => each.leaderlessSinceMs !== null)?.leaderlessSinceMs ?? null
-    const lostWrites = all.flatMap(({ kept: record }) => lostWritesOf(record).lostWrites ?? [])
-    return {
-      clusterId,
-      ...(all[0] && { incidentId: all[0].kept.id }),
-      ...(all[0]?.host !== undefined && { own: causeOf(all[0].kept) }),
-      leaderlessMs: costs.reduce((sum, each) => sum + each.leaderlessMs, 0),
-      leaderlessSinceMs,
-      ...(lostWrites.length > 0 && { lostWrites }),
-    }
-  })
-  return entries.length === 0 ? {} : { dependents: entries }
-}
-
 /** A stall is reported only once it has lasted, and its incident begins with it. */
-function startOf(records: readonly Tracked[]): Pick<Incident, 'sinceMs' | 'noticedAtMs'> {
-  const noticedAtMs = Math.min(...records.map(({ sinceMs }) => sinceMs))
-  const sinceMs = Math.round(
-    Math.min(...records.map((each) => Math.min(firstPolledMs(each), each.past?.sinceMs ?? Infinity))),
-  )
+function startOf(record: Tracked): Pick<Incident, 'sinceMs' | 'noticedAtMs'> {
+  const noticedAtMs = record.sinceMs
+  const sinceMs = Math.round(Math.min(firstPolledMs(record), record.past?.sinceMs ?? Infinity))
   return noticedAtMs - sinceMs > INCIDENT_LIMITS.newsMs ? { sinceMs, noticedAtMs } : { sinceMs: noticedAtMs }
 }
 
@@ -190,23 +139,13 @@ function changesOf(record: Tracked): Pick<Incident, 'changedFirst' | 'omittedCha
   }
 }
 
-/**
- * A record is mutated in place, so the card gets copies of its mutable fields. The incident stays open as long as any
- * of its dependents does, and until its loss is acknowledged.
- */
+/** A record is mutated in place, so the card gets copies of its mutable fields. */
 export function toIncidentCard(record: Tracked): Incident {
-  const { id, clusterId, head, faultIds, times, partOf, manager, past, isStartUnknown } = record
-  const { whole: judgement, own, dependents } = judge(record)
-  const others = record.dependents?.map((each) => each.kept) ?? []
-  const all = [record, ...others]
-  const escalationIds = all.flatMap(({ paging }) => paging?.escalationIds ?? [])
-  const notes = all.flatMap((each) => each.notes ?? []).sort((one, other) => one.atMs - other.atMs)
-  const acknowledgements = all
-    .flatMap((each) => each.acknowledgements ?? [])
-    .sort((one, other) => one.atMs - other.atMs)
+  const { id, clusterId, head, untilMs, staysOpen, faultIds, times, partOf, manager, past, isStartUnknown } = record
+  const { failover, notes, acknowledgements, paging, alertIds = [], diagnosis } = record
+  const judgement = judge(record)
   const unseenMs = unseenMsOf(record)
   const what = [
-    record.hostFailure ?? null,
     head.lineIds ? null : head.sentence,
     times > 1
       ? incidentMessage(head.family === 'network' ? 'incident.flaps' : 'incident.repeats', { count: times })
@@ -217,55 +156,42 @@ export function toIncidentCard(record: Tracked): Incident {
     manager === undefined ? null : { key: 'manager.present', parameters: { manager } },
     describeUnobservedTime(record),
     past ? incidentMessage(past.sinceMs === null ? 'incident.reconstructed.undated' : 'incident.reconstructed') : null,
-    ...describeDependents(record),
     unseenMs > 0 ? incidentMessage('incident.unseen', { forMs: unseenMs }) : null,
     record.isCutShort && record.untilMs !== null ? incidentMessage('incident.cut-short') : null,
     record.abandonedKeys?.length ? judgementMessage('proof.rule-disabled') : null,
     record.isDetached ? incidentMessage('incident.detached') : null,
   ]
-  const untilMs = Math.max(...all.map((each) => each.untilMs ?? Infinity))
-  const staysOpen = all.some((each) => each.staysOpen)
-  const parts = [
-    ...record.parts,
-    ...(past?.takeovers ?? []).map((each) => ({ ...each, kind: 'election' as const })),
-    ...others.flatMap((each) => each.parts.map((part) => ({ ...part, clusterId: each.clusterId }))),
-  ]
+  const takeovers = (past?.takeovers ?? []).map((each) => ({ ...each, kind: 'election' as const }))
   return {
     id,
     clusterId,
-    ...startOf(all),
-    ...(record.untilMs === null && record.isOutOfSight && { isOutOfSight: true }),
+    ...startOf(record),
+    ...(untilMs === null && record.isOutOfSight && { isOutOfSight: true }),
     ...(isStartUnknown && { isStartUnknown }),
     ...(past && { reconstructed: past.gap }),
-    untilMs: untilMs === Infinity || staysOpen ? null : untilMs,
-    ...(untilMs < Infinity && staysOpen && { recoveredAtMs: untilMs }),
+    untilMs: staysOpen ? null : untilMs,
+    ...(untilMs !== null && staysOpen && { recoveredAtMs: untilMs }),
     judgement,
-    ...(others.length > 0 && {
-      clusterJudgements: all.map((each, at) => ({ clusterId: each.clusterId, judgement: dependents[at - 1] ?? own })),
-    }),
-    ...(escalationIds.length > 0 && { escalationIds }),
-    need: judgement.severity === 'critical' || all.some(({ needsYou }) => needsYou) ? 'needs-you' : 'watch',
-    ...causeOf(record),
+    ...(failover && failover.from !== failover.to && { failover }),
+    ...(paging && paging.escalationIds.length > 0 && { escalationIds: [...paging.escalationIds] }),
+    need: judgement.severity === 'critical' || record.needsYou ? 'needs-you' : 'watch',
+    cause: head.cause,
+    nodeIds: [...head.nodeIds],
+    advice: withoutManagerName(head.advice),
     ...(record.facts?.lags && { laggingIds: record.facts.lags.map(({ nodeId }) => nodeId) }),
     faultIds: [...faultIds],
-    alertIds: all.flatMap(({ alertIds = [] }) => alertIds),
+    alertIds: [...alertIds],
     what: what.filter((each) => each !== null),
-    ...(isRecovering(record, own) && { isRecovering: true }),
-    ...(record.diagnosis && { diagnosis: record.diagnosis }),
+    ...(isRecovering(record, judgement) && { isRecovering: true }),
+    ...(diagnosis && { diagnosis }),
     cost: costOf(record),
-    parts: parts.sort((one, other) => one.atMs - other.atMs),
-    isSilenced: all.every(({ isSilenced }) => isSilenced),
-    counts: Object.fromEntries(
-      INCIDENT_PART_KINDS.map((kind) => [
-        kind,
-        all.reduce((sum, each) => sum + (each.counts ?? countsOf(each))[kind], 0),
-      ]),
-    ) as Incident['counts'],
+    parts: [...record.parts, ...takeovers].sort((one, other) => one.atMs - other.atMs),
+    isSilenced: record.isSilenced === true,
+    counts: { ...(record.counts ?? countsOf(record)) },
     ...changesOf(record),
-    ...(acknowledgements.length > 0 && { acknowledgements }),
-    ...(notes.length > 0 && { notes }),
+    ...(acknowledgements && { acknowledgements }),
+    ...(notes && { notes }),
     ...lostWritesOf(record),
-    ...dependentsOf(record),
     ...(partOf !== undefined && { partOf }),
   }
 }

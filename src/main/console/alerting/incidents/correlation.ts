@@ -113,7 +113,7 @@ function hasOtherCause(incident: TrackedIncident, symptom: Symptom): boolean {
 
 /** True if the fault of an ended incident is back, or if a warning that began during it has fired. */
 function reopens(incident: TrackedIncident, symptom: Symptom): boolean {
-  const { head, sinceMs, untilMs, isDraft, partOf, losses, hostFailure } = incident.record
+  const { head, sinceMs, untilMs, isDraft, partOf, losses, groupId } = incident.record
   if (untilMs === null || partOf !== undefined) return false
   if (symptom.cause === REPEATED_FAILURE) return isRelated(incident, symptom)
   if (isDraft) return symptom.family === 'network' && repeats(incident, symptom)
@@ -122,8 +122,8 @@ function reopens(incident: TrackedIncident, symptom: Symptom): boolean {
     return symptom.sinceMs - untilMs <= LIMITS.precursorMs
   // One alert stands for any error that clients get, so its return need not be the same fault.
   if (symptom.cause === CLIENT_WRITES_FAILING) return false
-  // A failover or the loss of a host is a story of its own.
-  if (isFailure(symptom)) return (losses ?? hostFailure) === undefined && repeats(incident, symptom)
+  // A failover, or a failure that has struck several clusters, is an incident of its own.
+  if (isFailure(symptom)) return (losses ?? groupId) === undefined && repeats(incident, symptom)
   if (!symptom.isConfirmed || holds(incident, symptom)) return false
   if (!hasFailed(incident)) return repeats(incident, symptom)
   return (

@@ -1,4 +1,4 @@
-/** The record of an incident, in memory and in the history: its account, and what a console needs to track it. */
+/** The record of one cluster's part in an incident: its account, and what a console needs to track it. */
 import * as v from 'valibot'
 import type { AlertState } from '#contract/health'
 import {
@@ -7,6 +7,7 @@ import {
   INCIDENT_PART_KINDS,
   isSameAcknowledgement,
   NOTE_LIMITS,
+  subjectSchema,
   type IncidentPart,
 } from '#contract/incidents'
 import type { ConsoleMessageKey } from '#contract/console-messages'
@@ -17,7 +18,7 @@ import { pagingSchema } from './judge/facts'
 import { INCIDENT_LIMITS } from './limits'
 
 /** `upgradeIncident` converts earlier ones. */
-export const RECORD_VERSION = 2
+export const RECORD_VERSION = 3
 
 const change = v.object({
   atMs: number,
@@ -28,7 +29,7 @@ const change = v.object({
   sentence,
 })
 
-const baseRecordSchema = v.object({
+export const incidentRecordSchema = v.object({
   ...accountSchema.entries,
   version: v.literal(RECORD_VERSION),
   id: v.string(),
@@ -71,27 +72,18 @@ const baseRecordSchema = v.object({
   isNotified: v.boolean(),
   /** Its last notification reported that writes continue. */
   hasReassured: v.boolean(),
-  /**
-   * The id of the parent incident, whose card includes this one. It belongs to the coordination store that this cluster
-   * depends on.
-   */
+  /** The id of the account of the same cluster into which it was merged. */
   partOf: v.exactOptional(v.string()),
-})
-export const incidentRecordSchema = v.object({
-  ...baseRecordSchema.entries,
-  /**
-   * The child incidents. `name` is the name of their cluster, `storeName` that of this cluster, and `kept` their
-   * record. One that shares a `host` with this incident does not depend on this cluster.
-   */
-  dependents: v.exactOptional(
-    v.array(
-      v.object({ name: v.string(), storeName: v.string(), host: v.exactOptional(v.string()), kept: baseRecordSchema }),
-    ),
+  /** The id of the incident that it shares with other clusters, which is that of its first account. */
+  groupId: v.exactOptional(v.string()),
+  /** Only in that first account. `name` is that of the cluster. */
+  group: v.exactOptional(
+    v.object({
+      subject: subjectSchema,
+      accounts: v.array(v.object({ id: v.string(), name: v.string(), isStore: v.boolean() })),
+    }),
   ),
-  /** Says that all members on its host have failed. */
-  hostFailure: v.exactOptional(sentence),
 })
-export type BaseIncidentRecord = v.InferOutput<typeof baseRecordSchema>
 export type IncidentRecord = v.InferOutput<typeof incidentRecordSchema>
 
 export const incidentMessage = (

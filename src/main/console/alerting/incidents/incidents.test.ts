@@ -38,7 +38,7 @@ test('a note on an old incident reaches only the windows, and is refused unless 
   }
   const store = { open: () => [], get: () => structuredClone(row), save: (record) => (row = record) }
   const [incidents, trigger, push] = [new Incidents({ store }), vi.fn(), vi.fn()]
-  incidents.watch(trigger)
+  incidents.watchAccounts(trigger)
   incidents.handlers['incidents.watch']({}, { push })
   const note = { atMs: 2, by: 'kim', text: 'disk ordered' }
   expect(incidents.addNote('i', note).ok).toBe(true)

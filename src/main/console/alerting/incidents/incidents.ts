@@ -1,6 +1,9 @@
 /** The incidents of all clusters: a tracker for each, the contract handlers, persistence and notifications. */
 import type { InputOf } from '#contract/define'
+import type { incidentsContract } from '#contract/incident-calls'
+import { clusterOfIncidentId } from '#contract/incident-groups'
 import {
+  accountsOf,
   affectedClusterIds,
   INCIDENTS_LISTED_MAX,
   isNoLongerObserved,
@@ -8,7 +11,6 @@ import {
   type Comparison,
   type Incident,
   type IncidentNote,
-  type incidentsContract,
 } from '#contract/incidents'
 import { awaitsAcknowledgement, isFiringUnsilenced, type AlertState } from '#contract/health'
 import type { Diagnosis } from '#contract/diagnosis'
@@ -30,12 +32,10 @@ import { ClusterContexts } from './judge/contexts'
 import { actionOf, gatherFacts } from './judge/gather'
 import { notePaging } from './judge/paging'
 import { INCIDENT_LIMITS } from './limits'
-import { accountFor } from './paged-apart'
 import { isCause, stopsWrites, type IncidentSnapshot } from './symptoms'
-import { DependencyCorrelator } from './dependency-correlator'
-import { HostCorrelator } from './host-correlator'
+import { Groups } from './groups'
 import { upgradeIncident } from './upgrade'
-import { isOutage, outageOf } from './write-stops'
+import { outageOf } from './write-stops'
 import { mergeWrites } from './writes-on-host'
 
 type Query = InputOf<(typeof incidentsContract)['incidents.list']>
@@ -61,7 +61,7 @@ export interface IncidentPorts {
     report(issue: HealthIssue, loss: RecordedLoss): AlertState | null
     amend(alertId: string, issue: HealthIssue): void
   }
-  /** Called when an incident needs attention, and when such an incident ends. */
+  /** Called when a cluster's account needs attention, and when such an account ends. */
   readonly notify: (incident: Incident, sentences: readonly LocalizedMessage[]) => void
 }
 
@@ -81,35 +81,35 @@ const UNCHECKED = '?'
 const parseRecords = (rows: readonly unknown[] = []): IncidentRecord[] =>
   rows.flatMap((row) => upgradeIncident(row) ?? [])
 
-/** For a record whose parent was deleted with the history of its coordination store. */
-const withoutParent = ({ partOf: _partOf, ...record }: IncidentRecord): IncidentRecord => record
+const briefly = (incident: Incident): Incident => ({
+  ...incident,
+  parts: [],
+  changedFirst: [],
+  uncompared: [],
+  ...(incident.diagnosis && {
+    diagnosis: {
+      ...incident.diagnosis,
+      chain: incident.diagnosis.chain.filter(({ isCause }) => isCause).slice(0, 1),
+      unread: [],
+    },
+  }),
+  ...(incident.notes && { notes: incident.notes.slice(-1) }),
+  ...(incident.acknowledgements && { acknowledgements: incident.acknowledgements.slice(-1) }),
+  ...(incident.accounts && { accounts: incident.accounts.map((each) => ({ ...each, ...briefly(each) })) }),
+  alertIds: [],
+  faultIds: incident.faultIds.slice(0, 1),
+})
 
 /** Drops the details of the older incidents in a long list, so that it fits into one message. */
 function fitIntoMessage(newestFirst: readonly Incident[]): Incident[] {
   let bytes = 0
   return newestFirst.map((incident) => {
     bytes += Buffer.byteLength(JSON.stringify(incident))
-    return bytes <= INCIDENT_LIMITS.detailedBytesMax
-      ? incident
-      : {
-          ...incident,
-          parts: [],
-          changedFirst: [],
-          uncompared: [],
-          ...(incident.diagnosis && {
-            diagnosis: {
-              ...incident.diagnosis,
-              chain: incident.diagnosis.chain.filter(({ isCause }) => isCause).slice(0, 1),
-              unread: [],
-            },
-          }),
-          ...(incident.notes && { notes: incident.notes.slice(-1) }),
-          ...(incident.acknowledgements && { acknowledgements: incident.acknowledgements.slice(-1) }),
-          alertIds: [],
-          faultIds: incident.faultIds.slice(0, 1),
-        }
+    return bytes <= INCIDENT_LIMITS.detailedBytesMax ? incident : briefly(incident)
   })
 }
+
+type Listener = (incident: Incident) => void
 
 export class Incidents {
   readonly contexts = new ClusterContexts()
@@ -123,17 +123,21 @@ export class Incidents {
   private readonly lastCompared = new WeakMap<IncidentRecord, CachedCard>()
   private readonly lastSaved = new WeakMap<IncidentRecord, string>()
   private ended: IncidentRecord[] = []
-  private readonly dependencies = new DependencyCorrelator()
-  private readonly hosts = new HostCorrelator()
-  /** The parent of each incident that is part of another. */
-  private readonly parents = new WeakMap<IncidentRecord, IncidentRecord>()
+  private readonly groups = new Groups({
+    recordOf: (id) => this.recordOf(id),
+    recordsIn: (clusterId) =>
+      [...this.tracked(clusterId), ...this.ended].filter(
+        (each) => each.clusterId === clusterId && each.partOf === undefined,
+      ),
+    nameOf: (clusterId) => this.ports.nameOf?.(clusterId),
+  })
   /** The headline of each cluster's latest summary. */
   private readonly summaries = new Map<string, LocalizedMessage>()
   /** The ids of each cluster's alerts that await an acknowledgement, joined. */
   private readonly unacknowledged = new Map<string, string>()
-  /** Only these listeners hear of notes: to functions, a note on an old incident would look like a new incident. */
-  private readonly viewers = new Set<(incident: Incident) => void>()
-  private readonly listeners = new Set<(incident: Incident) => void>()
+  private readonly listeners = new Set<Listener>()
+  /** These hear of no amendment: to a function, a note on an old incident would look like a new incident. */
+  private readonly accountListeners = new Set<Listener>()
 
   /** Restores the incidents that were open when the console last ran. */
   constructor(ports: IncidentPorts) {
@@ -154,13 +158,7 @@ export class Incidents {
     for (const record of stored) this.lastPublished.set(record, '')
     for (const action of open.flatMap(({ actions = [] }) => actions))
       if (action.state === 'running' || action.state === 'rolling-back') action.state = 'interrupted'
-    for (const record of open) {
-      const parent =
-        this.recordsInMemory().find(({ id }) => id === record.partOf) ?? this.loadRecord(record.partOf ?? '')
-      const entry = parent?.dependents?.find((each) => each.kept.id === record.id)
-      if (parent === undefined || entry === undefined) delete record.partOf
-      else this.parents.set((entry.kept = record), parent)
-    }
+    for (const record of stored) for (const each of this.groups.membersOf(record)) this.remember(each)
   }
 
   readonly handlers = {
@@ -168,37 +166,27 @@ export class Incidents {
     'incidents.get': ({ incidentId }) => this.find(incidentId),
     'incidents.note': ({ incidentId, text }, { caller }) =>
       this.addNote(incidentId, { atMs: Date.now(), by: caller.name, text }),
-    'incidents.watch': (_input, sink) => {
-      const viewer = (incident: Incident): void => void sink.push(incident, incident.id)
-      this.viewers.add(viewer)
-      return ok(this.watch(viewer))
-    },
+    'incidents.watch': (_input, sink) => ok(this.watch((incident) => void sink.push(incident, incident.id))),
   } satisfies Partial<Handlers<typeof incidentsContract>>
 
   /** Sends the listener each open incident, then each change. Returns the unsubscribe function. */
-  watch(listener: (incident: Incident) => void): () => void {
-    const open = [...this.open(), ...this.ended.filter(({ staysOpen }) => staysOpen)]
-    for (const record of new Set(open.map((each) => this.parents.get(each) ?? this.recordOf(each.partOf) ?? each)))
-      listener(cardOf(record))
+  watch(listener: Listener): () => void {
+    for (const incident of this.groups.incidentsOf(this.unresolved())) listener(incident)
     this.listeners.add(listener)
-    return () => {
-      this.listeners.delete(listener)
-      this.viewers.delete(listener)
-    }
+    return () => void this.listeners.delete(listener)
   }
 
-  /** An incident that is part of another is listed as its parent. */
+  /** Like `watch`, but with the card of each cluster alone. */
+  watchAccounts(listener: Listener): () => void {
+    for (const record of this.unresolved()) listener(cardOf(record))
+    this.accountListeners.add(listener)
+    return () => void this.accountListeners.delete(listener)
+  }
+
   list(query: Query): Incident[] {
     const { clusterId, fromMs, toMs, limit } = query
-    const latest = this.latestRecords(query)
-    const parentRecords = [...latest.values()].map((record) =>
-      record.partOf === undefined
-        ? record
-        : (latest.get(record.partOf) ?? this.loadRecord(record.partOf) ?? withoutParent(record)),
-    )
-    return [...new Map(parentRecords.map((record) => [record.id, record])).values()]
-      .filter((record) => clusterId === null || record.clusterId === clusterId || record.dependents !== undefined)
-      .map(cardOf)
+    return this.groups
+      .incidentsOf(this.latestRecords(query).values())
       .filter(
         (card) =>
           (clusterId === null || affectedClusterIds(card).includes(clusterId)) &&
@@ -209,9 +197,10 @@ export class Incidents {
       .slice(0, limit)
   }
 
+  /** The id of any of its accounts finds an incident. */
   find(id: string): Result<Incident, 'not-found'> {
     const record = this.recordOf(id)
-    return record ? ok(cardOf(this.recordOf(record.partOf) ?? withoutParent(record))) : NO_INCIDENT
+    return record ? ok(this.groups.incidentOf(record)) : NO_INCIDENT
   }
 
   /** A note that the history cannot store is refused, so that its author knows. */
@@ -233,10 +222,7 @@ export class Incidents {
         t`Check the data directory’s disk.`,
       )
     record.notes = notes
-    const parent = this.recordOf(record.partOf)
-    for (const { kept } of parent?.dependents ?? []) if (kept.id === id) kept.notes = notes
-    if (parent) this.ports.store?.save(parent)
-    this.show(parent ?? withoutParent(record))
+    this.show(record)
     return ok(note)
   }
 
@@ -250,36 +236,31 @@ export class Incidents {
       .at(-1)
     if (record === undefined || !addAcknowledgement(record, alert)) return
     // One that is not published yet is saved when it is.
-    if (this.recordOf(record.id) !== undefined) this.saveAmended(record)
+    if (record.untilMs !== null || this.lastPublished.has(record)) this.saveAmended(record)
   }
 
   setDiagnosis(id: string, diagnosis: Diagnosis): void {
     const record = this.recordOf(id)
     if (record === undefined || JSON.stringify(record.diagnosis) === JSON.stringify(diagnosis)) return
     record.diagnosis = diagnosis
-    const incident = cardOf(record)
-    if (incident.untilMs === null) return this.saveAndPublish(record)
-    this.ports.store?.save(record)
-    for (const viewer of this.viewers) viewer(incident)
+    if (cardOf(record).untilMs === null) this.saveAndPublish(record)
+    else this.saveAmended(record)
   }
 
   /** Returns a cluster's records that were open at or after a time, with its drafts. */
   recordsSince(clusterId: string, fromMs: number, limit: number = INCIDENT_LIMITS.rememberedMax): IncidentRecord[] {
     const records = this.latestRecords({ clusterId, fromMs, toMs: null, limit })
-    for (const { record } of this.trackers.get(clusterId)?.incidents ?? []) records.set(record.id, record)
-    const isMerged = ({ partOf = '' }: IncidentRecord): boolean => records.get(partOf)?.clusterId === clusterId
-    return [...records.values()].filter((each) => each.clusterId === clusterId && !isMerged(each))
+    for (const record of this.tracked(clusterId)) records.set(record.id, record)
+    return [...records.values()].filter((each) => each.clusterId === clusterId && each.partOf === undefined)
   }
 
   /** Saves what catching up has found. An incident that is over reaches neither receivers nor functions. */
   saveReconstructed(record: IncidentRecord): void {
     this.reportLosses(record)
-    if (record.untilMs === null && this.lastPublished.has(record))
-      this.saveAndPublish(this.parents.get(record) ?? record)
-    if (record.untilMs === null) return
+    if (record.untilMs === null) return this.lastPublished.has(record) ? this.saveAndPublish(record) : undefined
+    this.remember(record)
+    this.group(record)
     this.saveAmended(record)
-    // The window drops the card of an incident that has become part of another.
-    if (record.partOf !== undefined) this.show(record)
     this.reconstructed.publish(cardOf(record))
   }
 
@@ -311,8 +292,8 @@ export class Incidents {
 
   /** Records that an operator has listed the lost commits, which leaves the acknowledgement as the next step. */
   noteLossListed(id: string): void {
-    const ids = [id, ...(this.recordOf(id)?.dependents ?? []).map(({ kept }) => kept.id)]
-    for (const record of ids.flatMap((each) => this.recordOf(each) ?? [])) {
+    const found = this.find(id)
+    for (const record of (found.ok ? accountsOf(found.value) : []).flatMap((each) => this.recordOf(each.id) ?? [])) {
       for (const loss of record.losses ?? []) loss.isListed = true
       this.saveAmended(record)
     }
@@ -339,27 +320,23 @@ export class Incidents {
     this.noteAcknowledgements(clusterId, snapshot.alerts)
     tracker.step(snapshot)
     for (const record of tracker.withdraw(snapshot)) this.withdraw(record, atMs)
-    // A merge hands dependents on.
-    for (const { record } of tracker.incidents)
-      for (const { kept } of record.dependents ?? []) if (kept.partOf === record.id) this.parents.set(kept, record)
     const open = tracker.incidents.filter(({ record }) => record.untilMs === null)
     const context = this.contexts.step(
       snapshot,
       open.some(({ record }) => !record.isDraft || record.head.family === 'member'),
     )
     for (const each of open) each.record.facts = gatherFacts(each, snapshot, context)
-    this.hosts.step(snapshot)
-    this.dependencies.step(snapshot, tracker.incidents)
-    for (const id of [clusterId, ...this.dependencies.dependentsOf(clusterId)])
-      for (const { record } of this.trackers.get(id)?.incidents ?? []) this.link(record, atMs)
+    this.groups.estate.step(snapshot)
     for (const tracked of tracker.incidents) {
       const { record } = tracked
       this.reportLosses(record, atMs)
-      if (
-        !record.isDraft &&
-        (this.lastPublished.has(record) || this.parents.has(record) || !this.dependencies.awaitsCause(record, atMs))
-      )
-        this.publish(tracked, snapshot)
+      if (record.isDraft) continue
+      if (record.untilMs === null) this.group(record)
+      // While its store is unhealthy, the store's own incident may be about to open.
+      const awaitsStore =
+        (this.groups.estate.storeOf(clusterId)?.writes ?? 'accepted') !== 'accepted' &&
+        Math.abs(atMs - record.sinceMs) < INCIDENT_LIMITS.storeWaitMs
+      if (this.lastPublished.has(record) || !awaitsStore) this.publish(tracked, snapshot)
     }
   }
 
@@ -368,11 +345,11 @@ export class Incidents {
     this.trackers.get(round.moment.clusterId)?.onSkipped(round)
   }
 
-  /** True if the cluster has open incidents, and none waits to be confirmed, to page, to leave its parent or to end. */
+  /** True if the cluster has open incidents, and none waits to be confirmed, to page or to end. */
   isSettled(clusterId: string, atMs: number): boolean {
     const open = this.trackers.get(clusterId)?.incidents.filter(({ record }) => record.untilMs === null) ?? []
     const isSettled = ({ record, symptoms }: TrackedIncident): boolean => {
-      if (record.isDraft || record.isOutOfSight || record.wellSinceMs !== null || this.parents.has(record)) return false
+      if (record.isDraft || record.isOutOfSight || record.wellSinceMs !== null) return false
       // A fault that recurs pages again only once it has lasted.
       const settleMs = record.times > 1 ? INCIDENT_LIMITS.flapMs : INCIDENT_LIMITS.aftermathMs
       return [record, ...symptoms].every(({ sinceMs }) => atMs - sinceMs >= settleMs)
@@ -382,7 +359,7 @@ export class Incidents {
 
   /** Also counts drafts. */
   hasOpen(clusterId: string): boolean {
-    return this.trackers.get(clusterId)?.incidents.some(({ record }) => record.untilMs === null) === true
+    return this.tracked(clusterId).some(({ untilMs }) => untilMs === null)
   }
 
   /**
@@ -407,44 +384,46 @@ export class Incidents {
     for (const record of this.trackers.get(clusterId)?.detach(nowMs) ?? []) {
       record.isNotified = false
       this.saveAndPublish(record)
-      const parent = this.parents.get(record)
-      if (parent !== undefined) this.saveAndPublish(parent)
     }
     this.trackers.delete(clusterId)
     this.summaries.delete(clusterId)
     this.noteAcknowledgements(clusterId, [])
     this.unacknowledged.delete(clusterId)
     this.contexts.forget(clusterId)
-    this.dependencies.forget(clusterId)
-    this.hosts.forget(clusterId)
+    this.groups.estate.forget(clusterId)
   }
 
   /** Call it before the history of the cluster is deleted. */
   forget(clusterId: string, nowMs: number): void {
     this.detach(clusterId, nowMs)
-    for (const record of this.open()) if (this.parents.get(record)?.clusterId === clusterId) this.unlink(record, nowMs)
     this.ended = this.ended.filter((record) => record.clusterId !== clusterId)
+    for (const record of this.open()) {
+      if (record.groupId === undefined || clusterOfIncidentId(record.groupId) !== clusterId) continue
+      const { groupId: id } = record
+      delete record.groupId
+      for (const listener of this.listeners) listener({ ...cardOf(record), id, untilMs: nowMs, partOf: id })
+      this.saveAmended(record)
+    }
   }
 
   private withdraw(record: IncidentRecord, atMs: number): void {
     if (!this.lastPublished.has(record)) return
     this.ports.store?.delete(record)
     const incident = { ...cardOf(record), untilMs: atMs, partOf: record.id }
-    for (const listener of this.listeners) listener(incident)
+    for (const listener of [...this.accountListeners, ...this.listeners]) listener(incident)
   }
 
-  /** Saves a change that may come after the end of an incident, and shows it only to those who view that. */
+  /** Saves a change that may come after the end of an incident. */
   private saveAmended(record: IncidentRecord): void {
-    const parent = this.recordOf(record.partOf)
-    for (const each of parent?.dependents ?? []) if (each.kept.id === record.id) each.kept = record
-    for (const each of parent ? [record, parent] : [record]) this.ports.store?.save(each)
-    this.show(parent ?? withoutParent(record))
+    this.ports.store?.save(record)
+    this.show(record)
   }
 
   private show(record: IncidentRecord): void {
-    if (this.viewers.size === 0) return
-    const incident = cardOf(record)
-    for (const viewer of this.viewers) viewer(incident)
+    const incident = this.groups.incidentOf(record)
+    // Those who have its own card drop that.
+    const replaced = incident.id === record.id ? [] : [{ ...cardOf(record), partOf: incident.id }]
+    for (const each of [...replaced, incident]) for (const listener of this.listeners) listener(each)
   }
 
   /** The alert of a loss outlasts its incident, so an acknowledgement may concern one that is only in the history. */
@@ -460,15 +439,14 @@ export class Incidents {
       const hasEnded = record.staysOpen && !awaits && record.untilMs !== null
       if (!awaits) delete record.staysOpen
       this.saveAmended(record)
-      if (hasEnded) this.saveAndPublish(this.recordOf(record.partOf) ?? record)
+      if (hasEnded) this.saveAndPublish(record)
     }
   }
 
   /** By id: the stored records that match, and those in memory that may concern the cluster. */
   private latestRecords(query: Query): Map<string, IncidentRecord> {
     const inMemory = this.recordsInMemory().filter(
-      ({ clusterId, dependents, partOf }) =>
-        clusterId === (query.clusterId ?? clusterId) || (dependents ?? partOf) !== undefined,
+      ({ clusterId, groupId }) => clusterId === (query.clusterId ?? clusterId) || groupId !== undefined,
     )
     const rows = this.ports.store?.list(query, new Map(inMemory.map((record) => [record.id, record]))) ?? []
     const records = [
@@ -499,7 +477,19 @@ export class Incidents {
   private keepOpen(record: IncidentRecord): void {
     Object.assign(record, { awaitsAcknowledgement: true, staysOpen: true })
     this.unacknowledged.set(record.clusterId, UNCHECKED)
-    if (record.untilMs !== null && !this.ended.includes(record)) this.ended.push(record)
+    this.remember(record)
+  }
+
+  /** Those that await an acknowledgement stay, however many have ended since. */
+  private remember(record: IncidentRecord): void {
+    if (record.untilMs === null) return
+    this.ended = [...this.ended.filter(({ id }) => id !== record.id), record].filter(
+      (each, at, all) => each.staysOpen ?? at >= all.length - INCIDENT_LIMITS.rememberedMax,
+    )
+  }
+
+  private unresolved(): IncidentRecord[] {
+    return [...this.open(), ...this.ended.filter(({ staysOpen }) => staysOpen)]
   }
 
   private open(): IncidentRecord[] {
@@ -510,89 +500,31 @@ export class Incidents {
     return open
   }
 
-  /** Of two records with the same id, the later in the list is the newer. */
   private recordsInMemory(): IncidentRecord[] {
-    const records = [...this.ended]
-    for (const record of this.open()) records.push(record, this.parents.get(record) ?? record)
-    return records
+    return [...this.ended, ...this.open()]
   }
 
-  private recordOf(id = ''): IncidentRecord | undefined {
-    return this.recordsInMemory().findLast((each) => each.id === id) ?? this.loadRecord(id)
+  private tracked(clusterId: string): IncidentRecord[] {
+    return this.trackers.get(clusterId)?.incidents.map(({ record }) => record) ?? []
+  }
+
+  private recordOf(id: string): IncidentRecord | undefined {
+    const isIt = (each: IncidentRecord): boolean => each.id === id && !each.isDraft
+    return this.tracked(clusterOfIncidentId(id)).find(isIt) ?? this.ended.find(isIt) ?? this.loadRecord(id)
   }
 
   private loadRecord(id: string): IncidentRecord | undefined {
     return parseRecords([this.ports.store?.get?.(id)])[0]
   }
 
-  /** Links an incident to that of its coordination store or its host, for as long as it results from that one. */
-  private link(record: IncidentRecord, atMs: number): void {
-    if (record.isDraft || record.untilMs !== null || record.dependents !== undefined) return
-    const linked = this.parents.get(record)
-    if (linked !== undefined) {
-      const host = linked.dependents?.find(({ kept }) => kept === record)?.host
-      if (host !== undefined) this.describeHost(linked, host)
-      const outlasts =
-        host === undefined ? this.dependencies.outlasts(record, linked, atMs) : this.hosts.outlasts(record, host, atMs)
-      return outlasts ? this.unlink(record, atMs) : undefined
-    }
-    const cause = this.dependencies.causeOf(record)
-    if (cause !== null)
-      return this.join(record, this.parents.get(cause.record) ?? cause.record, { storeName: cause.storeName })
-    const openIn = (clusterId: string): IncidentRecord[] =>
-      (this.trackers.get(clusterId)?.incidents ?? [])
-        .map((each) => each.record)
-        .filter((each) => !each.isDraft && each.untilMs === null && !this.parents.has(each))
-    const { host = '', records: [parent, ...others] = [] } = this.hosts.groupOf(record, openIn, atMs) ?? {}
-    if (parent === undefined) return
-    this.describeHost(parent, host)
-    for (const each of others) this.join(each, parent, { storeName: host, host })
-  }
-
-  private describeHost(parent: IncidentRecord, host: string): void {
-    const sentence = this.hosts.describe(host)
-    // On a host that is only busy, one round of polls can time out.
-    if (sentence !== null && parent.graveAtMs !== undefined) parent.hostFailure = sentence
-  }
-
-  join(record: IncidentRecord, parent: IncidentRecord, relation: { storeName: string; host?: string }): void {
-    const { dependents = [] } = parent
-    if (
-      parent.clusterId === record.clusterId ||
-      record.dependents !== undefined ||
-      dependents.length >= INCIDENT_LIMITS.dependentsMax ||
-      dependents.some((each) => each.kept.id === record.id)
-    )
-      return
-    parent.dependents = [
-      ...dependents,
-      { name: this.ports.nameOf?.(record.clusterId) ?? record.clusterId, ...relation, kept: record },
-    ]
-    record.partOf = parent.id
-    // A notification about one cluster tells nothing of another's stopped writes.
-    if (record.isNotified && !isOutage(record)) {
-      if (!parent.isNotified) Object.assign(parent, { isNotified: true, hasReassured: true })
-      record.isNotified = false
-    }
-    this.parents.set(record, parent)
-    this.saveAndPublish(record)
-    this.saveAndPublish(parent)
-  }
-
-  /** The parent's card retains a copy of what it has shown so far. */
-  private unlink(record: IncidentRecord, atMs: number): void {
-    const parent = this.parents.get(record)
-    for (const each of parent?.dependents ?? [])
-      if (each.kept === record) each.kept = { ...structuredClone(record), untilMs: atMs }
-    this.parents.delete(record)
-    delete record.partOf
-    if (parent !== undefined) this.saveAndPublish(parent)
+  private group(record: IncidentRecord): void {
+    for (const each of this.groups.join(record))
+      if (each.untilMs === null) this.saveAndPublish(each)
+      else this.saveAmended(each)
   }
 
   private publish(tracked: TrackedIncident, { derivation }: IncidentSnapshot): void {
     const { record, symptoms } = tracked
-    const parent = this.parents.get(record) ?? record
-    const notifying = isOutage(record) || record.isNotified ? record : parent
     if (symptoms.length > 0) record.isSilenced = this.isSilenced(tracked, derivation.atMs)
     // A user who was notified that writes continue must be notified when they stop.
     const hasWorsened =
@@ -603,7 +535,7 @@ export class Incidents {
     const shouldNotify =
       record.untilMs === null &&
       record.needsYou &&
-      (!notifying.isNotified || hasWorsened || hasEscalated) &&
+      (!record.isNotified || hasWorsened || hasEscalated) &&
       !record.isSilenced &&
       symptoms.some(
         ({ alert, isPresent }) =>
@@ -611,8 +543,8 @@ export class Incidents {
       )
     const hasStopped =
       derivation.state === 'no-quorum' || symptoms.some((symptom) => symptom.isPresent && symptom.stopsWrites)
-    if (shouldNotify) Object.assign(notifying, { isNotified: true, hasReassured: !hasWorsened && !hasStopped })
-    for (const each of new Set([record, parent])) this.saveAndPublish(each, shouldNotify && each === notifying)
+    if (shouldNotify) Object.assign(record, { isNotified: true, hasReassured: !hasWorsened && !hasStopped })
+    this.saveAndPublish(record, shouldNotify)
   }
 
   /**
@@ -633,20 +565,18 @@ export class Incidents {
       record.keys.length,
       record.untilMs,
       outageOf(record)?.provenMs,
+      record.groupId,
+      record.group,
     ])
     if (text === this.lastPublished.get(record)) return
     this.lastPublished.set(record, text)
     if (state !== this.lastSaved.get(record)) this.ports.store?.save(record)
     this.lastSaved.set(record, state)
-    if (record.untilMs !== null)
-      this.ended = [...this.ended.filter((each) => each !== record), record].filter(
-        (each, at, all) => each.staysOpen ?? at >= all.length - INCIDENT_LIMITS.rememberedMax,
-      )
-    for (const listener of this.listeners) listener(incident)
-    if (!shouldNotify && (!isOver || incident.isSilenced || isNoLongerObserved(incident))) return
-    const account = accountFor(cardOf(this.parents.get(record) ?? record), record.clusterId)
-    const { judgement } = account
-    this.ports.notify(incident, notificationMessages({ ...incident, judgement }, this.summaries.get(record.clusterId)))
+    this.remember(record)
+    for (const listener of this.accountListeners) listener(incident)
+    if (shouldNotify || (isOver && !incident.isSilenced && !isNoLongerObserved(incident)))
+      this.ports.notify(incident, notificationMessages(incident, this.summaries.get(record.clusterId)))
+    this.show(record)
   }
 
   /** Pending effects are ignored, because they would interrupt the silence during each election. */

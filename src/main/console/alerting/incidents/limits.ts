@@ -68,7 +68,7 @@ export const INCIDENT_LIMITS = {
   laterOutcomesMax: 3,
   stopsMax: 32,
   lossesMax: 16,
-  dependentsMax: 50,
+  accountsMax: 50,
   keysMax: 1_000,
   namesShownMax: 7,
   /** Per cluster. Further symptoms wait. */

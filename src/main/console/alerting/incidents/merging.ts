@@ -26,7 +26,7 @@ function hasComeTrue(warning: TrackedIncident, failure: TrackedIncident): boolea
   const leadMs = sinceMs - warning.record.sinceMs
   const isRecent = Math.abs(leadMs) <= LIMITS.precursorMs
   // A warning that several clusters share is the first sign of one's failure only by evidence.
-  const isShared = (warning.record.dependents ?? warning.record.partOf) !== undefined
+  const isShared = warning.record.groupId !== undefined
   return warning.symptoms.some((symptom) => {
     const { family, measure, alert } = symptom
     if (diagnosis?.chain.some(({ kind, isCause }) => isCause && kind === foretoldCause(symptom))) return true
@@ -56,7 +56,7 @@ const affectsWrites = (record: IncidentRecord): boolean =>
   record.stops.some(({ why }) => why === 'refused') ||
   (record.outcome ?? record.losses) !== undefined
 
-/** Ends `part`, whose id then resolves to `whole`. One that is part of its host's incident stays that. */
+/** Ends `part`, whose id then resolves to `whole`. `whole` takes its place in an incident of several clusters. */
 function merge(part: TrackedIncident, whole: TrackedIncident, atMs: number): void {
   const [from, into] = [part.record, whole.record]
   if (hasFailed(part)) into.isNotified ||= from.isNotified
@@ -71,10 +71,8 @@ function merge(part: TrackedIncident, whole: TrackedIncident, atMs: number): voi
   if (actions.size > 0) into.actions = [...actions.values()].sort((one, other) => one.atMs - other.atMs)
   if (from.notes) into.notes = [...from.notes, ...(into.notes ?? [])].slice(-NOTE_LIMITS.countMax)
   for (const acknowledged of from.acknowledgements ?? []) addAcknowledgement(into, { acknowledged })
-  if (from.dependents) into.dependents = [...(into.dependents ?? []), ...from.dependents]
-  for (const { kept } of from.dependents ?? []) kept.partOf = into.id
-  delete from.dependents
-  Object.assign(from, { partOf: from.partOf ?? into.id, untilMs: atMs, isNotified: false })
+  if (from.groupId !== undefined) into.groupId ??= from.groupId
+  Object.assign(from, { partOf: into.id, untilMs: atMs, isNotified: false })
 }
 
 /** `incidents` are ordered oldest first. The one that has the effect on writes goes on, with its times and evidence. */
@@ -82,10 +80,10 @@ export function mergeIncidents(incidents: readonly TrackedIncident[], atMs: numb
   const isEligible = ({ record }: TrackedIncident): boolean =>
     record.untilMs === null && !record.isDraft && record.faultIds.length === 0
   const isPartOf = (part: TrackedIncident, whole: TrackedIncident): boolean => {
-    if (part === whole || !isEligible(whole) || !hasFailed(whole) || whole.record.partOf !== undefined) return false
+    if (part === whole || !isEligible(whole) || !hasFailed(whole)) return false
     if (!hasFailed(part)) return hasComeTrue(part, whole)
     const [earlier, later] = part.record.sinceMs < whole.record.sinceMs ? [part, whole] : [whole, part]
-    return part.record.partOf === undefined && lacksOwnCause(later.record, earlier.record, atMs)
+    return lacksOwnCause(later.record, earlier.record, atMs)
   }
   for (const part of incidents.filter(isEligible).toReversed()) {
     const whole = affectsWrites(part.record) ? undefined : incidents.findLast((each) => isPartOf(part, each))

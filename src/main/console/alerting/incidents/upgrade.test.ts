@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { toIncidentCard } from './card'
+import { Incidents } from './incidents'
 import { recordOf, SINCE_MS } from './judge/records.fixture'
 import { upgradeIncident } from './upgrade'
 
@@ -53,9 +54,23 @@ test.each([
   expect(cost).toMatchObject({ leaderlessMs: leaderlessSeconds * 1_000, hasPrimary: true })
 })
 
-test('the records of dependents are converted too', () => {
-  const dependents = [{ name: 'db', storeName: 'etcd', kept: stored(leaderless(31)) }]
-  expect(toIncidentCard(upgradeIncident(stored({ dependents }))).dependents).toMatchObject([{ leaderlessMs: 31_000 }])
+test('a record that held those of other clusters opens as one incident with an account for each', () => {
+  const dependent = stored({ ...leaderless(31), id: 'db-0-1', clusterId: 'db', partOf: 'c1-0-1' })
+  const store = stored({ id: 'c1-0-1', dependents: [{ name: 'db', storeName: 'etcd', kept: dependent }] })
+  const incidents = new Incidents({ store: { open: () => [store, dependent] }, seenUntilMs: () => null })
+  expect(incidents.find('db-0-1').value).toMatchObject({
+    id: 'c1-0-1',
+    subject: { kind: 'cluster', clusterId: 'c1' },
+    accounts: [
+      { clusterName: 'db', cost: { leaderlessMs: 31_000 } },
+      { clusterName: 'etcd', isStore: true },
+    ],
+  })
+})
+
+test('a record without facts keeps its severity and its step', () => {
+  const { judgement } = toIncidentCard(upgradeIncident(stored({ facts: undefined, needsYou: true })))
+  expect(judgement).toMatchObject({ severity: 'critical', nextStep: { detail: { key: recordOf().head.advice } } })
 })
 
 test('a current record stays, and a corrupt one is skipped', () => {

@@ -1,5 +1,6 @@
 /** Reads a stored incident of any release. */
 import * as v from 'valibot'
+import { clusterOfIncidentId } from '#contract/incident-groups'
 import { sentenceSchema, type WriteStop } from './account'
 import { incidentRecordSchema, RECORD_VERSION, type IncidentRecord } from './incident-record'
 import type { Facts } from './judge/facts'
@@ -42,7 +43,6 @@ const versionOne = v.looseObject({
       downtime: v.nullable(bounds),
     }),
   ),
-  dependents: v.optional(v.array(v.looseObject({ kept: v.unknown() }))),
 })
 type VersionOne = v.InferOutput<typeof versionOne>
 
@@ -102,17 +102,17 @@ const factsOf = ({ head: { cause: code, nodeIds, advice }, needsYou }: VersionOn
   lacksHostAccess: false,
 })
 
-function upgraded(stored: unknown): unknown {
+function fromVersionOne(stored: unknown): unknown {
   if (!v.is(versionOne, stored)) return stored
   const { cost, refusal: _refusal, downtime: _downtime, stop: _stop, wasFoundStopped: _wasFound, ...record } = stored
   const { leaderlessMs: _leaderlessMs, leaderlessSinceMs: _leaderlessSinceMs, ...traits } = cost
-  const { facts, past, keys, dependents } = record
+  const { facts, past, keys } = record
   const polled = polledStopsOf(stored)
   const source = past && keys.length === 0 ? 'gap' : 'polls'
   return {
     ...record,
     ...traits,
-    version: RECORD_VERSION,
+    version: 2,
     source,
     stops: [...loggedStopsOf(stored, polled), ...polled],
     ...(source === 'polls' && { facts: facts ? omit(facts, ['stop']) : factsOf(stored) }),
@@ -122,8 +122,41 @@ function upgraded(stored: unknown): unknown {
         isHarmless: past.writes === 'unaffected',
       },
     }),
-    ...(dependents && { dependents: dependents.map((each) => ({ ...each, kept: upgraded(each.kept) })) }),
   }
+}
+
+/** Version 2 kept copies of other clusters' records, each of which also has a row of its own, with `partOf`. */
+const versionTwo = v.looseObject({
+  version: v.literal(2),
+  id: v.string(),
+  clusterId: v.string(),
+  partOf: v.optional(v.string()),
+  dependents: v.optional(
+    v.array(
+      v.object({
+        name: v.string(),
+        storeName: v.string(),
+        host: v.optional(v.string()),
+        kept: v.object({ id: v.string() }),
+      }),
+    ),
+  ),
+})
+
+function fromVersionTwo(stored: unknown): unknown {
+  if (!v.is(versionTwo, stored)) return stored
+  const { id, clusterId, partOf, dependents = [] } = stored
+  const record = { ...omit(stored, ['partOf', 'dependents', 'hostFailure', 'current']), version: RECORD_VERSION }
+  if (partOf !== undefined)
+    return { ...record, [clusterOfIncidentId(partOf) === clusterId ? 'partOf' : 'groupId']: partOf }
+  const [{ host, storeName } = {}] = dependents
+  if (storeName === undefined) return record
+  const accounts = [
+    { id, name: host ? clusterId : storeName, isStore: dependents.some((each) => each.host === undefined) },
+    ...dependents.map(({ name, kept }) => ({ id: kept.id, name, isStore: false })),
+  ]
+  const subject = host ? { kind: 'host', name: host, isSilent: false } : { kind: 'cluster', clusterId }
+  return { ...record, groupId: id, group: { subject, accounts } }
 }
 
 const omit = (object: object, keys: readonly string[]): object =>
@@ -131,6 +164,6 @@ const omit = (object: object, keys: readonly string[]): object =>
 
 /** Returns undefined for a corrupt row. */
 export function upgradeIncident(stored: unknown): IncidentRecord | undefined {
-  const record = upgraded(stored)
+  const record = fromVersionTwo(fromVersionOne(stored))
   return v.is(incidentRecordSchema, record) ? record : undefined
 }

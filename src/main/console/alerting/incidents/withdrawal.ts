@@ -9,7 +9,7 @@ const isExpectedDown = ({ moment, excuses = [] }: IncidentSnapshot, id: string):
 
 /** An incident stays once it has paged, or once anything else is recorded in it. */
 export function wasPlanned({ record, symptoms }: TrackedIncident, snapshot: IncidentSnapshot): boolean {
-  const { isDraft, head, sinceMs, alertIds, losses, actions, notes, past, partOf, dependents } = record
+  const { isDraft, head, sinceMs, alertIds, losses, actions, notes, past, groupId } = record
   return (
     !isDraft &&
     head.family === 'member' &&
@@ -17,6 +17,6 @@ export function wasPlanned({ record, symptoms }: TrackedIncident, snapshot: Inci
     head.nodeIds.every((id) => isExpectedDown(snapshot, id)) &&
     !symptoms.some(({ isConfirmed }) => isConfirmed) &&
     alertIds.length === 0 &&
-    (losses ?? actions ?? notes ?? past ?? partOf ?? dependents) === undefined
+    (losses ?? actions ?? notes ?? past ?? groupId) === undefined
   )
 }

@@ -74,6 +74,10 @@ export function downtimeOf(stops: Stops): DurationBounds | null {
   return { atLeastMs, atMostMs: Math.max(atLeastMs, Math.ceil(lengthOf(bounded.map(({ period }) => period)))) }
 }
 
+/** Returns the likeliest length of the stops, within their bounds. */
+export const estimateOf = (incident: HasStops, downtime: DurationBounds | null): number =>
+  downtime === null ? 0 : Math.min(Math.max(estimatedMsOf(incident), downtime.atLeastMs), downtime.atMostMs)
+
 /** Beyond the limit, the two oldest polled stops become one, whose bounds contain both. */
 export function withStop(stops: Stops, added: WriteStop): WriteStop[] {
   const [first, second] = polledStopsOf({ stops })

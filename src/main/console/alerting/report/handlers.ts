@@ -5,7 +5,9 @@ import type { ClusterInfo } from '#contract/clusters'
 import { hasAccess } from '#contract/define'
 import { visibleEvidence, type Evidence } from '#contract/diagnosis'
 import type { EngineMetric } from '#contract/engines'
-import { affectedClusterIds, visibleIncident, type Incident, type incidentsContract } from '#contract/incidents'
+import type { incidentsContract } from '#contract/incident-calls'
+import { visibleIncident } from '#contract/incident-groups'
+import { affectedClusterIds, type Incident } from '#contract/incidents'
 import { ok } from '#core/base'
 import type { Thresholds } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
@@ -67,7 +69,7 @@ export const reportHandlers = (
       incident,
       activity: await activityOf(incident, sources, evidence !== undefined),
       evidence: evidence && visibleEvidence(evidence, sees),
-      clusters: affectedClusterIds(found.value).map((id) => describeCluster(id, sources)),
+      clusters: affectedClusterIds(incident).map((id) => describeCluster(id, sources)),
       language,
       version,
       nowMs: nowMs(),

@@ -83,7 +83,7 @@ function renderFacts({ incident, evidence, clusters, language, formatMessages, n
     [words.cluster, clusters.map(({ name, engine }) => `${name} (${engine})`).join(', ')],
     [words.began, `${formatDateTime(sinceMs)} ${zoneAt(sinceMs)}`],
     [words.ended, untilMs === null ? words.open : `${formatDateTime(untilMs)} (${lasted})`],
-    ...fieldRows(judgement, nowMs, formatMessage, evidence),
+    ...fieldRows(incident, nowMs, formatMessage, evidence),
     [words.nextStep, judgement.nextStep ? formatMessages([judgement.nextStep.sentence]) : ''],
   ]
   return html`<dl>${rows.map(([name, text]) => text !== '' && html`<dt>${name}</dt><dd>${text}</dd>`)}</dl>`

@@ -1,7 +1,8 @@
 /** Stores the current state of each incident, and its revisions. The caller validates the rows that it reads. */
 import { deflateSync, inflateSync } from 'node:zlib'
 import type { InputOf } from '#contract/define'
-import type { Incident, incidentsContract } from '#contract/incidents'
+import type { incidentsContract } from '#contract/incident-calls'
+import type { Incident } from '#contract/incidents'
 import { redactFields } from '#core/base'
 import type { Sqlite } from './database'
 import { CAPTURES, readDocument, REVISIONS, saveDocument } from './documents'

@@ -78,6 +78,8 @@ export interface CapturedMember extends SavedMember {
   /** What its clients have failed to do, as the polls have measured it. */
   readonly clientsFail?: 'logins' | 'requests'
   readonly hostSilentAtMs: number | null
+  /** Something else on its host went on responding, so the host was not down. */
+  readonly hasLiveNeighbour?: true
   readonly sockets: Sockets | null
   readonly counters?: readonly SavedCounter[]
   /** The lock queue in `sessions` was gone at the last reading. */
@@ -142,12 +144,13 @@ export interface Capture {
   readonly alertedNodeIds?: readonly string[]
   /** Its `cause`, then the rules of its alerts. */
   readonly codes: readonly string[]
-  /** The stores of its clusters that accepted no writes. */
+  /** The cluster's store, if that accepted no writes. */
   readonly lostStores: readonly {
     readonly clusterId: string
     readonly name: string
     readonly atMs: number
     readonly isOver?: boolean
+    readonly untilMs?: number
   }[]
   readonly members: readonly CapturedMember[]
   /** A comparison is under way or due. It is not saved. */

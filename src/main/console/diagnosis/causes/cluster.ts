@@ -72,7 +72,7 @@ function explainMember(member: Member, incident: Case, isAboutFailure: boolean):
 
 function silentHost(member: Member): Finding[] {
   const { downtime, hostSilentAtMs } = member
-  if (downtime === null || hostSilentAtMs === null) return []
+  if (downtime === null || hostSilentAtMs === null || member.hasLiveNeighbour) return []
   const { downAtMs, refusedAtMs, untilMs } = downtime
   if (refusedAtMs === downAtMs || hostSilentAtMs > untilMs) return []
   const proofs = [observed('silent', member, downAtMs), observed('host-silent', member, hostSilentAtMs)] as const

@@ -9,7 +9,7 @@ import { explainCluster } from './cluster'
 import { copiedIdsOf, spanAfter } from './copies'
 import { entryOfCounter } from './counters'
 import { withoutEndedStops } from './ended-stops'
-import { explainFailure, failedStartOf } from './failure'
+import { failedStartOf } from './failure'
 import { shows } from './faults'
 import {
   between,
@@ -162,8 +162,19 @@ function unexplainedStartsIn(findings: readonly Finding[]): Member[] {
 const mayRestart = ({ key, lines, member: { downtime, readAtMs } }: Finding): boolean =>
   key === 'stopped' && downtime?.isOver === false && (readAtMs ?? Infinity) < (lines.at(-1)?.atMs ?? 0) + restartMs
 
+/** A store explains no leader that has gone down, and no stop that began after its own had ended. */
+function covers({ untilMs = Infinity }: Capture['lostStores'][number], capture: Capture): boolean {
+  const { clusterId, members, sinceMs, failingSinceMs } = capture
+  const isLeaderDown = members.some(
+    (each) =>
+      each.clusterId === clusterId && each.wasLeader && (each.downtime?.downAtMs ?? Infinity) <= sinceMs + togetherMs,
+  )
+  return !isLeaderDown && untilMs >= Math.min(sinceMs, failingSinceMs ?? Infinity) - slackMs
+}
+
 export function diagnose(capture: Capture, tables: Tables, willReadAgain = false): Diagnosis {
-  const { sinceMs, earliestMs, lostStores } = capture
+  const { sinceMs, earliestMs } = capture
+  const lostStores = capture.lostStores.filter((store) => covers(store, capture))
   const [members, incident] = [membersOf(capture, tables), caseOf(capture)]
   const inCluster = (id: string): Member[] => members.filter(({ clusterId }) => clusterId === id)
   const logged = withLoggedReason(explainCluster(inCluster(capture.clusterId), incident), members, incident)
@@ -172,26 +183,15 @@ export function diagnose(capture: Capture, tables: Tables, willReadAgain = false
   const isOpen = (member: Member): boolean => !hasCause(found) || unstarted.includes(member)
   const quoted = members.some(isOpen) ? quotationsOf(inCluster(capture.clusterId), incident) : []
   const quotations = quoted.filter(({ link, member }) => link !== undefined && isOpen(member))
-  const own = [...found, ...(lostStores.length > 0 ? [] : quotedCause(quotations))]
-  const ownCause = own.find(({ isCause }) => isCause)
-  const dependents = members.filter(({ clusterId }) => lostStores.every((store) => store.clusterId !== clusterId))
-  // The failure of a host is one incident for all its clusters.
-  const neighbours = members.filter(
-    ({ clusterId, host, downtime }) =>
-      clusterId !== capture.clusterId &&
-      host !== null &&
-      host === ownCause?.member.host &&
-      Math.abs((downtime?.downAtMs ?? 0) - sinceMs) <= togetherMs,
-  )
-  const causes = [...own, ...neighbours.flatMap((member) => explainFailure(member, capture))]
+  const causes = [...found, ...(lostStores.length > 0 ? [] : quotedCause(quotations))]
+  const ownCause = causes.find(({ isCause }) => isCause)
   for (const { clusterId, name, atMs, isOver } of lostStores) {
     const [member] = inCluster(clusterId)
     if (member === undefined) continue
     const parameters = { store: name }
     const refusal = observed('no-writes', member, atMs, parameters)
     const lost = { ...cause('store-down', member, atMs, refusal), isPresent: !isOver, parameters }
-    if (clusterId === capture.clusterId) causes.push(lost)
-    else if (ownCause ? ownCause.key === 'store-lost' : capture.codes.includes('dependency-down'))
+    if (ownCause ? ownCause.key === 'store-lost' : capture.codes.includes('dependency-down'))
       causes.unshift(...explainCluster(inCluster(clusterId), { ...capture, ...LOST_STORE, sinceMs: atMs }), lost)
   }
   const failedAtMs = causes.map(({ atMs, key, member }) =>
@@ -200,12 +200,11 @@ export function diagnose(capture: Capture, tables: Tables, willReadAgain = false
   const fromMs = Math.max(capture.isOnsetUnseen ? 0 : earliestMs, Math.min(sinceMs, ...failedAtMs) - slackMs)
   // That its peers lost a failed member says nothing new.
   const isExplained = hasCause(causes)
-  const affected = lostStores.length > 0 ? dependents : inCluster(capture.clusterId)
   // A member that is cut off cannot win an election, so it won before.
   const isEarlier = ({ key, member, atMs }: Finding): boolean =>
     key.startsWith('promoted') && atMs < sinceMs && member === ownCause?.member && ownCause.key.startsWith('partition')
   const consequences = shows(incident, 'down', 'leadership', 'store', 'replication', 'network')
-    ? consequencesOf(affected, fromMs, Math.max(sinceMs, ...failedAtMs)).filter(
+    ? consequencesOf(inCluster(capture.clusterId), fromMs, Math.max(sinceMs, ...failedAtMs)).filter(
         (each) => !isEarlier(each) && (!isExplained || each.key !== 'peer-lost'),
       )
     : []

@@ -6,6 +6,7 @@ import { redactSavedEntry } from '../logs/redact'
 import type { Capture, CapturedMember } from './capture'
 import { entryOfCounter } from './counters'
 import { quotationsIn, type Tables } from './diagnose'
+import { byTime } from './finding'
 
 export async function tablesFor({ members }: Capture): Promise<Tables> {
   const load = async (engine: string) => [engine, (await engineOf({ engine })?.loadCauses?.())?.CAUSES] as const
@@ -40,5 +41,21 @@ export async function evidenceOf(capture: Capture, { chain }: Diagnosis): Promis
     unrecognisedIds: quoted
       .map(({ lineId }) => lineId)
       .filter((id) => !chain.some(({ kind, lineIds }) => kind !== 'start-failed' && lineIds.includes(id))),
+  }
+}
+
+/** The members of a store are also in the evidence of its dependents. */
+export function joinedEvidence(all: readonly Evidence[]): Evidence {
+  const saved = all.flatMap(({ members }) => members)
+  const members = [...Map.groupBy(saved, ({ clusterId, nodeId }) => `${clusterId} ${nodeId}`).values()].map((alike) =>
+    alike.reduce((one, other) => ({
+      ...other,
+      lines: [...new Map([...one.lines, ...other.lines].map((line) => [line.id, line])).values()].sort(byTime),
+    })),
+  )
+  return {
+    members,
+    quotations: all.flatMap(({ quotations = [] }) => quotations),
+    unrecognisedIds: all.flatMap(({ unrecognisedIds }) => unrecognisedIds),
   }
 }

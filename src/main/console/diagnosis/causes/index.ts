@@ -1,7 +1,7 @@
 /** Captures evidence while an incident is open, and gives the incident its diagnosis. Nothing waits for it. */
 import { hash } from 'node:crypto'
 import { rootCauseOf, type Diagnosis, type Evidence } from '#contract/diagnosis'
-import { affectedClusterIds, type Incident } from '#contract/incidents'
+import { accountsOf, type Incident } from '#contract/incidents'
 import type { Log } from '#contract/ports'
 import { localize, t } from '#core/base'
 import { hasLedBetween, type LeadershipHistory } from '#core/leadership'
@@ -11,7 +11,7 @@ import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { withEarlier } from './backdating'
 import { isHostAway, TIMING, type Capture, type Period } from './capture'
 import { diagnose, type Tables } from './diagnose'
-import { evidenceOf, tablesFor } from './evidence'
+import { evidenceOf, joinedEvidence, tablesFor } from './evidence'
 import {
   awaitsComparison,
   followFormation,
@@ -102,8 +102,8 @@ interface Job {
   readonly stop: AbortController
 }
 
-const newsOf = ({ cause, nodeIds, untilMs, counts, alertIds, dependents }: Incident): string =>
-  JSON.stringify([cause, nodeIds, untilMs, counts.member, counts.election, counts.alert, alertIds, dependents?.length])
+const newsOf = ({ cause, nodeIds, untilMs, counts, alertIds }: Incident): string =>
+  JSON.stringify([cause, nodeIds, untilMs, counts.member, counts.election, counts.alert, alertIds])
 
 /** Restarts the back-off. */
 function noteNews(job: Job): void {
@@ -192,10 +192,12 @@ export class Causes {
       .catch((error: unknown) => this.#fail(job, error))
   }
 
-  async evidenceOf({ id, diagnosis }: Incident): Promise<Evidence> {
-    const capture = this.#jobs.get(id)?.capture ?? this.#load(id)
-    if (capture === null || diagnosis === undefined) return { members: [], unrecognisedIds: [] }
-    return evidenceOf(capture, diagnosis)
+  async evidenceOf(incident: Incident): Promise<Evidence> {
+    const all = accountsOf(incident).flatMap(({ id, diagnosis }) => {
+      const capture = this.#jobs.get(id)?.capture ?? this.#load(id)
+      return capture && diagnosis ? evidenceOf(capture, diagnosis) : []
+    })
+    return joinedEvidence(await Promise.all(all))
   }
 
   forget(clusterId: string): void {
@@ -399,19 +401,17 @@ export class Causes {
     const known = job.capture ?? this.#load(incident.id)
     const { sinceMs } = known?.earlier || known?.isBackdated ? known : incident
     const fromMs = sinceMs - TIMING.faultMs
-    const affected = affectedClusterIds(incident)
-    const stores = [...new Set(affected.flatMap((id) => ports.cluster(id)?.storeId ?? []))]
+    const stores = [ports.cluster(clusterId)?.storeId ?? []].flat()
     const members = known?.members ?? []
     const weightOf = ({ nodeId, downtime, wasLeader }: OpenMember): number =>
       4 * Number(nodeIds.includes(nodeId)) + 2 * Number(downtime !== null) + Number(wasLeader)
-    const current = [...new Set([...affected, ...stores])].flatMap((id) =>
-      this.#membersOf(id, { ...incident, sinceMs }),
-    )
+    const current = [clusterId, ...stores].flatMap((id) => this.#membersOf(id, { ...incident, sinceMs }))
     for (const now of current.sort((one, other) => weightOf(other) - weightOf(one))) {
       const member = members.find((each) => isSame(each, now))
       if (member === undefined && members.length < LIMITS.membersMax) members.push(now)
       if (member === undefined) continue
       member.host = now.host
+      if (member.hostSilentAtMs !== null && this.#hasLiveNeighbour(member)) member.hasLiveNeighbour = true
       if (now.clientsFail) member.clientsFail = now.clientsFail
       // The first downtime counts. It may be from before this console's start.
       const { downtime } = member
@@ -422,10 +422,11 @@ export class Causes {
     const lostStores = stores.flatMap((id) => {
       const outage = this.#sightings.get(id)?.outage
       const isDuring = outage && outage.untilMs >= sinceMs - TIMING.togetherMs
-      const atMs = known?.lostStores.find((each) => each.clusterId === id)?.atMs ?? (isDuring ? outage.atMs : null)
-      return atMs === null
-        ? []
-        : { clusterId: id, name: ports.cluster(id)?.name ?? id, atMs, isOver: outage?.untilMs !== Infinity }
+      const saved = known?.lostStores.find((each) => each.clusterId === id)
+      const atMs = saved?.atMs ?? (isDuring ? outage.atMs : null)
+      const untilMs = outage?.untilMs ?? saved?.untilMs
+      const end = untilMs === Infinity ? {} : { isOver: true, ...(untilMs && { untilMs }) }
+      return atMs === null ? [] : { clusterId: id, name: ports.cluster(id)?.name ?? id, atMs, ...end }
     })
     const alerts = owner.alertsOf(incident)
     return (job.capture = {
@@ -445,6 +446,19 @@ export class Causes {
       members,
       ...(known?.formation && { formation: known.formation }),
     })
+  }
+
+  /** True if another member on its host has gone on responding. */
+  #hasLiveNeighbour({ host, downtime }: OpenMember): boolean {
+    const { downAtMs = Infinity } = downtime ?? {}
+    return [...this.#sightings].some(([clusterId, { members }]) =>
+      [...members].some(
+        ([nodeId, seen]) =>
+          (seen.upAtMs ?? 0) > downAtMs + TIMING.leadMs &&
+          (seen.downtime?.untilMs ?? 0) < downAtMs - TIMING.togetherMs &&
+          this.#ports.hostOf(clusterId, nodeId) === host,
+      ),
+    )
   }
 
   #membersOf(clusterId: string, { sinceMs, untilMs }: Incident): OpenMember[] {

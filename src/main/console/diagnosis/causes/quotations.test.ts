@@ -148,7 +148,7 @@ test('a failed start is quoted in place of the shutdown before it, and only to t
     toRepair: [],
     actions: [],
   } as never
-  expect(fieldRows(judgement, 0, formatInEnglish, evidence)).toEqual([
+  expect(fieldRows({ judgement }, 0, formatInEnglish, evidence)).toEqual([
     ['Cause', '“files are incompatible” (logged by n1 as the start failed)'],
   ])
   expect(visibleEvidence(evidence, () => false).quotations).toEqual([])

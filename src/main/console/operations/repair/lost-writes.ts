@@ -47,24 +47,21 @@ export class LostWritesCounter {
   }
 
   onIncident(incident: Incident): void {
-    const [{ sinceMs }, isOver] = [incident, (incident.untilMs ?? incident.recoveredAtMs) !== undefined]
-    for (const { clusterId, incidentId, lostWrites = [] } of [
-      { ...incident, incidentId: incident.id },
-      ...(incident.dependents ?? []),
-    ])
-      for (const { formerPrimaryId: memberId, onHost } of lostWrites) {
-        if (memberId === null || incidentId === undefined) continue
-        const known = this.#subjects.get(`${clusterId} ${memberId}`)
-        if (known?.incidentId === incidentId) known.isOver = isOver
-        else if (sinceMs >= (known?.sinceMs ?? 0)) {
-          const subject = { clusterId, memberId, incidentId, isOver, sinceMs }
-          this.#subjects.set(`${clusterId} ${memberId}`, subject)
-          if (onHost?.state !== 'saved')
-            this.#watch(subject).catch((error: unknown) =>
-              this.#ports.log.warn(`Lost writes were not counted: ${String(error)}`),
-            )
-        }
+    const { id: incidentId, clusterId, sinceMs, lostWrites = [] } = incident
+    const isOver = (incident.untilMs ?? incident.recoveredAtMs) !== undefined
+    for (const { formerPrimaryId: memberId, onHost } of lostWrites) {
+      if (memberId === null) continue
+      const known = this.#subjects.get(`${clusterId} ${memberId}`)
+      if (known?.incidentId === incidentId) known.isOver = isOver
+      else if (sinceMs >= (known?.sinceMs ?? 0)) {
+        const subject = { clusterId, memberId, incidentId, isOver, sinceMs }
+        this.#subjects.set(`${clusterId} ${memberId}`, subject)
+        if (onHost?.state !== 'saved')
+          this.#watch(subject).catch((error: unknown) =>
+            this.#ports.log.warn(`Lost writes were not counted: ${String(error)}`),
+          )
       }
+    }
   }
 
   onRun({ plan: { clusterId, input }, savedWrites, startedAtMs }: Run): void {

@@ -69,7 +69,7 @@ const judgement = fields(
         ...all(optionalTime, 'sinceMs', 'untilMs'),
         downtime: v.nullable(fields(all(number, 'atLeastMs', 'atMostMs'))),
       },
-      all(flag, 'isStartUnknown', 'isProvisional'),
+      { ...all(flag, 'isStartUnknown', 'isProvisional'), aboutMs: number },
     ),
     lostWrites: v.nullable(
       fields(
@@ -132,55 +132,50 @@ const cause = { nodeIds: ids, ...all(code, 'cause', 'advice') }
 const changedMetric = matching(/^(parameter|saved|file|permissions|access|schema)(?=\.)|^[\w.-]*$/)
 const partKind = v.picklist(INCIDENT_PART_KINDS)
 
-export const incident = fields(
-  {
-    ...all(id, 'id', 'clusterId'),
-    ...all(ids, 'faultIds', 'alertIds'),
-    ...cause,
-    sinceMs: time,
-    untilMs: optionalTime,
-    judgement,
-    need: code,
-    what: v.array(message),
-    cost: fields(
-      { ...outage, requests: v.nullable(v.record(code, number)) },
-      all(flag, 'hasNoElections', 'hasPrimary'),
+const required = {
+  ...all(id, 'id', 'clusterId'),
+  ...all(ids, 'faultIds', 'alertIds'),
+  ...cause,
+  sinceMs: time,
+  untilMs: optionalTime,
+  judgement,
+  need: code,
+  what: v.array(message),
+  cost: fields({ ...outage, requests: v.nullable(v.record(code, number)) }, all(flag, 'hasNoElections', 'hasPrimary')),
+  parts: v.array(
+    fields(
+      { atMs: time, kind: partKind, sentence: message },
+      { ...all(id, 'alertId', 'clusterId'), limitsSight: flag },
     ),
-    parts: v.array(
-      fields(
-        { atMs: time, kind: partKind, sentence: message },
-        { ...all(id, 'alertId', 'clusterId'), limitsSight: flag },
-      ),
-    ),
-    counts: v.record(partKind, number),
-    isSilenced: flag,
-  },
-  {
-    ...all(time, 'noticedAtMs', 'recoveredAtMs'),
-    clusterJudgements: v.array(fields({ clusterId: id, judgement })),
-    ...all(ids, 'escalationIds', 'laggingIds'),
-    isRecovering: flag,
-    isOutOfSight: flag,
-    isStartUnknown: flag,
-    reconstructed: fields({ fromMs: time, toMs: time, reason: code }),
-    diagnosis: fields(
-      { chain: v.array(causeLink), unread: v.array(unread), savedLines: number },
-      { quotedNodeIds: ids },
-    ),
-    changedFirst: v.array(
-      fields(
-        { atMs: time, kind: code, metric: changedMetric, nodeId: optionalId, sentence: message },
-        { afterMs: time },
-      ),
-    ),
-    omittedChanges: number,
-    uncompared: dropped(v.array(fields({ sentence: message, grant: v.nullable(text) }))),
-    acknowledgements: v.array(fields({ atMs: time, clusterId: id, note }, { by: user })),
-    notes: dropped(v.array(fields({ atMs: time, ...all(text, 'clusterId', 'by', 'text') }))),
-    lostWrites,
-    dependents: v.array(fields({ clusterId: id, ...outage }, { incidentId: id, lostWrites, own: fields(cause) })),
-  },
-)
+  ),
+  counts: v.record(partKind, number),
+  isSilenced: flag,
+}
+const optional = {
+  ...all(time, 'noticedAtMs', 'recoveredAtMs'),
+  failover: fields(all(member, 'from', 'to')),
+  ...all(ids, 'escalationIds', 'laggingIds'),
+  isRecovering: flag,
+  isOutOfSight: flag,
+  isStartUnknown: flag,
+  reconstructed: fields({ fromMs: time, toMs: time, reason: code }),
+  diagnosis: fields({ chain: v.array(causeLink), unread: v.array(unread), savedLines: number }, { quotedNodeIds: ids }),
+  changedFirst: v.array(
+    fields({ atMs: time, kind: code, metric: changedMetric, nodeId: optionalId, sentence: message }, { afterMs: time }),
+  ),
+  omittedChanges: number,
+  uncompared: dropped(v.array(fields({ sentence: message, grant: v.nullable(text) }))),
+  acknowledgements: v.array(fields({ atMs: time, clusterId: id, note }, { by: user })),
+  notes: dropped(v.array(fields({ atMs: time, ...all(text, 'clusterId', 'by', 'text') }))),
+  lostWrites,
+}
+
+export const incident = fields(required, {
+  ...optional,
+  subject: fields({ kind: v.picklist(['host', 'cluster']) }, { name: host, isSilent: flag, clusterId: id }),
+  accounts: v.array(fields({ ...required, clusterName, isStore: flag }, optional)),
+  dependents: v.array(fields({ clusterId: id, ...outage }, { incidentId: id, lostWrites })),
+})
 
 export const alert = fields(
   {

@@ -3,7 +3,8 @@ import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
 import type { OpenSharedList, SharedList } from '#contract/ha'
 import { CONSOLE_ALERTS_ID, type AlertState } from '#contract/health'
-import type { Incident, ReportLanguage } from '#contract/incidents'
+import { audiblePart, partIn } from '#contract/incident-groups'
+import { untilRecovery, type Incident, type ReportLanguage } from '#contract/incidents'
 import type { SecretStore } from '#contract/ports'
 import { KIND_TRAITS, RECEIVER_LIMITS } from '#contract/receivers'
 import { isSharedFault } from '#contract/system'
@@ -11,7 +12,6 @@ import type { LocalizedMessage } from '#core/observe'
 import { notificationText } from '#console/engines/messages'
 import { isEnabled } from '#console/platform/resources'
 import { intercept } from '#console/platform/seam'
-import { accountFor } from '../../incidents/paged-apart'
 import { deliver } from './deliver'
 import type { Delivery } from './delivery'
 import { mayContinue, type Evidence } from './endings'
@@ -31,7 +31,7 @@ import { asUnobserved } from './page'
 import { ALERTMANAGER, PACES } from './services'
 import { isDeclared, show, type Settings } from './settings'
 import { sentPageSchema, SharedRecord, type SentPage } from './shared-record'
-import { sharedKey, subjectsFor } from './subjects'
+import { isRouted, sharedKey, subjectsFor } from './subjects'
 
 /** Attempts are at most a minute apart: about an hour for webhooks and commands, and a day for the others. */
 export const ATTEMPTS_MAX = { plain: 60, service: 24 * 60 } as const
@@ -203,7 +203,9 @@ export class Dispatcher {
   private endsUnobserved({ id, letter, resolvedAtMs }: Outgoing): boolean {
     const [{ cluster, incident, evidence }, clusterId] = [this.ports, this.clusterIdOf(letter)]
     if (resolvedAtMs === null || clusterId === CONSOLE_ALERTS_ID) return false
-    if (cluster(clusterId) === null || this.alerts.has(id) || this.incidents.has(id)) return true
+    const open = this.incidents.get(id)
+    const lasts = open && untilRecovery(partIn(open, clusterId)).untilMs === null
+    if (cluster(clusterId) === null || this.alerts.has(id) || lasts) return true
     return (incident(id)?.alertIds ?? [id]).some((each) => evidence.wasAbandoned(each))
   }
 
@@ -232,16 +234,14 @@ export class Dispatcher {
     return { language, kind, cluster: this.nameOf(clusterId), situation: this.ports.summaryOf(clusterId) }
   }
 
-  private send(
-    { target, language = 'en' }: Settings,
-    outgoing: readonly Outgoing[],
-    stop: AbortSignal,
-  ): Promise<Delivery> {
+  private send(settings: Settings, outgoing: readonly Outgoing[], stop: AbortSignal): Promise<Delivery> {
+    const { target, language = 'en' } = settings
+    const [route, names] = [show(settings, this.nameOf), { nameOf: this.nameOf, isSandbox: this.ports.isSandbox }]
     const isTitled = KIND_TRAITS[target.kind].gets === 'incidents'
     const describe = ({ id, letter, heard, resolvedAtMs }: Outgoing): Notification => {
       const accountOf = (incidentId: string): Incident | null => {
         const whole = this.ports.incident(incidentId)
-        return whole && accountFor(whole, this.clusterIdOf(letter))
+        return whole?.accounts ? (audiblePart(whole, (each) => isRouted(each, route, names)) ?? null) : whole
       }
       const incident = isTitled ? accountOf(id) : null
       const link = this.linkTo(incident?.clusterId ?? letter.labels['cluster_id'] ?? '', incident?.id)
@@ -249,7 +249,7 @@ export class Dispatcher {
         // An escalation or a repetition has the current texts.
         const alert = heard === null ? undefined : this.alerts.get(id)
         const open = [...this.incidents.values()].find(({ alertIds }) => alertIds.includes(id))
-        const account = open && (accountOf(open.id) ?? open)
+        const account = open && (accountOf(open.id) ?? partIn(open, this.clusterIdOf(letter)))
         const annotations = {
           ...(alert ? alertLetter(alert, this.wordingOf(alert.clusterId, language)) : letter).annotations,
           ...(account && judgementAnnotations(account, this.wordingOf(account.clusterId, language))),

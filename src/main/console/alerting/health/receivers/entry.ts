@@ -16,10 +16,11 @@ export interface Entry extends StoredEntry {
   attempts: number
   /** Identifies its incident and the diagnosed cause, once that is known. */
   cause?: string | undefined
-  /** Its cluster's writes have stopped. `shared`: other clusters' alerts are on the same page. */
-  stop?: 'alone' | 'shared' | undefined
-  /** A message has been sent since then. */
-  hasToldStop?: true
+  /** What `newsOf` says of its incident now, and what the messages so far have covered. */
+  news?: readonly string[] | undefined
+  told?: readonly string[]
+  /** When an update for further news is due. Only an incident that spans clusters gets those. */
+  updateAtMs?: number | undefined
   /** This console has sent a message about it, and so knows whether that named the cause. */
   hasSent?: true
   /** It is silenced. */

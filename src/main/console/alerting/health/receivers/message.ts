@@ -4,7 +4,7 @@ import * as v from 'valibot'
 import { diagnosisMessages, rootCauseOf } from '#contract/diagnosis'
 import { timeMs } from '#contract/fields'
 import type { AlertState } from '#contract/health'
-import type { Incident, ReportLanguage } from '#contract/incidents'
+import type { Incident, IncidentAccount, ReportLanguage } from '#contract/incidents'
 import { fieldRows } from '#contract/judgement-fields'
 import { judgementMessage } from '#contract/judgement-messages'
 import { SEVERITIES, type Severity } from '#contract/receivers'
@@ -84,14 +84,12 @@ export function alertLetter(alert: AlertState, wording: Wording): Letter {
 }
 
 /** What an alert's message says about its incident. `fields` has one field in each line. */
-export function judgementAnnotations(
-  { judgement, diagnosis }: Incident,
-  { language, kind }: Wording,
-): Letter['annotations'] {
+export function judgementAnnotations(incident: Incident, { language, kind }: Wording): Letter['annotations'] {
+  const { judgement, diagnosis } = incident
   const format = (...messages: LocalizedMessage[]): string => formatMessages(messages, language, kind)
   return {
     incident: format(judgement.title),
-    fields: fieldRows(judgement, Date.now(), format)
+    fields: fieldRows(incident, Date.now(), format)
       .map(([first, second]) => oneLine(format(judgementMessage('title.colon', { first, second }))))
       .join('\n'),
     ...(judgement.nextStep && { next_step: format(judgement.nextStep.sentence) }),
@@ -99,17 +97,22 @@ export function judgementAnnotations(
   }
 }
 
+const clusterNamesOf = (accounts: readonly IncidentAccount[]): string =>
+  [...new Set(accounts.map(({ clusterName }) => clusterName))].join(', ')
+
 export function incidentAnnotations(incident: Incident, wording: Wording): Letter['annotations'] {
   const { incident: summary = '', ...others } = judgementAnnotations(incident, wording)
   // Without a cause, the first symptom names what a title has no room for, such as a slot.
-  const details = incident.judgement.cause
-    ? ''
-    : formatMessages(incident.what.slice(0, 1), wording.language, wording.kind)
+  const details =
+    incident.judgement.cause || incident.accounts
+      ? ''
+      : formatMessages(incident.what.slice(0, 1), wording.language, wording.kind)
   return {
     summary,
     ...(details !== '' && details !== summary && { details }),
     ...others,
-    ...situationAnnotation(wording),
+    // The state of one cluster would pass for that of all.
+    ...(incident.accounts ? { clusters: clusterNamesOf(incident.accounts) } : situationAnnotation(wording)),
   }
 }
 

@@ -2,6 +2,7 @@
  * The pending messages of one receiver: the difference between the alerts or incidents that notify and those already
  * delivered to it. Sends one message at a time.
  */
+import { UPDATE_MS } from '#contract/incident-groups'
 import { SEVERITIES, type Receiver, type Severity } from '#contract/receivers'
 import { backoff, localize, t, textOf } from '#core/base'
 import { notDelivered, type Delivery, type DeliveryFailure } from './delivery'
@@ -39,7 +40,9 @@ export interface Subject {
   readonly severity: Severity
   /** As in an entry. */
   readonly cause?: Entry['cause']
-  readonly stop?: Entry['stop']
+  readonly news?: Entry['news']
+  /** Only for an incident that spans clusters. */
+  readonly accountIds?: readonly string[]
   /** As in a letter. */
   readonly keys?: string[] | undefined
   readonly letter: () => Letter
@@ -145,24 +148,19 @@ export class Outbox {
   /** Updates the outbox from the full list of what is open. */
   sync(open: readonly Subject[]): void {
     const ids = new Set(open.map(({ id }) => id))
-    /** The pages of incidents that were merged into another. */
-    const merged: { readonly parentId: string; readonly letter: Letter }[] = []
-    const isCovered = (subject: Subject): boolean =>
-      merged.some(({ parentId, letter }) => parentId === subject.id && standsFor(letter, subject))
+    for (const subject of open) this.continuePage(subject)
     for (const entry of this.orphans)
       if (ids.has(entry.id) || this.ports.mergedInto(entry.id)) this.orphans.delete(entry)
     for (const entry of this.entries.values()) {
       if (ids.has(entry.id) || entry.resolvedAtMs !== null || this.orphans.has(entry)) continue
-      const parentId = this.ports.mergedInto(entry.id)
-      if (parentId === null) entry.resolvedAtMs = this.ports.nowMs()
-      else if (entry.heard !== null || !entry.isQuiet) merged.push({ parentId, letter: entry.letter })
+      if (this.ports.mergedInto(entry.id) === null) entry.resolvedAtMs = this.ports.nowMs()
     }
     const { isDisabled } = this.ports.policy()
     this.isFull = false
     for (const subject of open) {
       const entry = this.entries.get(subject.id) ?? this.adoptOrphan(subject)
-      if (entry !== undefined) update(entry, subject)
-      else if (!isDisabled && subject.state === 'firing' && !isCovered(subject) && this.makeRoom()) this.add(subject)
+      if (entry !== undefined) update(entry, subject, this.ports.nowMs())
+      else if (!isDisabled && subject.state === 'firing' && this.makeRoom()) this.add(subject)
     }
     this.advance()
   }
@@ -240,25 +238,40 @@ export class Outbox {
     this.stop.abort()
   }
 
+  /** An incident that spans clusters continues the page that one of its accounts has had. */
+  private continuePage({ id, accountIds = [] }: Subject): void {
+    const pages = accountIds
+      .flatMap((each) => this.entries.get(each) ?? [])
+      .filter((each) => each.resolvedAtMs === null)
+    const entry = pages.find(({ heard }) => heard !== null) ?? pages[0]
+    if (entry !== undefined && !this.entries.has(id)) this.rename(entry, id)
+    // The others are covered before they have been sent.
+    for (const each of this.isSending ? [] : pages)
+      if (each.id !== id && each.heard === null) this.entries.delete(each.id)
+  }
+
+  private rename(entry: Entry, id: string): void {
+    this.orphans.delete(entry)
+    this.entries.delete(entry.id)
+    this.entries.set(id, Object.assign(entry, { id }))
+  }
+
   /** The same cause under a new id continues its page. */
   private adoptOrphan({ id, state, letter }: Subject): Entry | undefined {
     if (this.orphans.size === 0 || state === 'idle') return undefined
     const { fingerprint } = letter()
     const entry = [...this.orphans].find((each) => each.letter.fingerprint === fingerprint)
-    if (entry === undefined) return undefined
-    this.orphans.delete(entry)
-    this.entries.delete(entry.id)
-    this.entries.set(id, Object.assign(entry, { id }))
+    if (entry !== undefined) this.rename(entry, id)
     return entry
   }
 
-  private add({ id, letter: write, keys, cause, stop }: Subject): void {
+  private add({ id, letter: write, keys, cause, news }: Subject): void {
     const letter = { ...write(), ...(keys && { keys: keys.slice(0, OUTBOX_LIMITS.keysMax) }) }
     // The end of one incident must not end the page of another with the same cause.
     for (const other of this.entries.values())
       if (other.resolvedAtMs === null && other.letter.fingerprint === letter.fingerprint)
         letter.fingerprint = fingerprintOf(id)
-    this.entries.set(id, { ...toEntry({ id, letter, heard: null, resolvedAtMs: null }), cause, stop })
+    this.entries.set(id, { ...toEntry({ id, letter, heard: null, resolvedAtMs: null }), cause, news })
   }
 
   /** Leaves the pages that the receiver has, as it has them. A message that is on its way may yet become one. */
@@ -269,21 +282,12 @@ export class Outbox {
       else letter.labels['severity'] = heard
   }
 
-  private needsFiringMessage({
-    isQuiet,
-    heard,
-    letter,
-    resolvedAtMs,
-    cause,
-    stop,
-    hasSent,
-    hasToldStop,
-  }: Entry): boolean {
-    // No alert waits for its cause, which follows in a message of its own.
-    const hasNewCause = cause !== undefined && !this.toldCauses.includes(cause)
-    // Another cluster may have made the page critical already.
-    const hasNewStop = stop === 'shared' && !hasToldStop
-    if (!isQuiet && resolvedAtMs === null && hasSent && (hasNewCause || hasNewStop)) return true
+  private needsFiringMessage({ isQuiet, heard, letter, resolvedAtMs, cause, hasSent, updateAtMs }: Entry): boolean {
+    // No alert waits for its cause, which follows in a message of its own, unless an update is about to tell it.
+    const hasNewCause = cause !== undefined && !this.toldCauses.includes(cause) && hasSent === true
+    const hasUpdate =
+      updateAtMs === undefined ? hasNewCause : Math.abs(updateAtMs - UPDATE_MS - this.ports.nowMs()) >= UPDATE_MS
+    if (!isQuiet && resolvedAtMs === null && heard !== null && hasUpdate) return true
     const severity = severityOf(letter)
     if (isQuiet || heard === severity) return false
     return heard === null || severity === 'critical' || this.ports.policy().sendsEscalation
@@ -362,7 +366,8 @@ export class Outbox {
     this.remainders.record(outgoing, failure)
     if (entry.lostTo !== undefined) for (const each of this.lost()) each.attempts = 0
     entry.hasSent = true
-    if (outgoing.stop !== undefined) entry.hasToldStop = true
+    entry.told = [...new Set([...(entry.told ?? []), ...(outgoing.news ?? [])])]
+    if (!hasNews(entry)) entry.updateAtMs = undefined
     if (outgoing.cause !== undefined)
       this.toldCauses = [...this.toldCauses, outgoing.cause].slice(-OUTBOX_LIMITS.entriesMax)
     Object.assign(entry, { attempts: 0, heard: severity, lostTo: undefined })
@@ -473,24 +478,20 @@ export class Outbox {
   }
 }
 
-/**
- * No page stands for another cluster's stopped writes. Within one cluster, the merged page is a warning that has come
- * true, and has not told of the failure.
- */
-const standsFor = (part: Letter, whole: Subject): boolean =>
-  whole.stop === undefined &&
-  SEVERITIES.indexOf(severityOf(part)) >= SEVERITIES.indexOf(whole.severity) &&
-  part.labels['cluster_id'] !== whole.letter().labels['cluster_id']
+const hasNews = ({ news = [], told = [] }: Entry): boolean => news.some((each) => !told.includes(each))
 
 const hasLostEnd = ({ resolvedAtMs, heard, lostTo, isEndRetried }: Entry): boolean =>
   resolvedAtMs !== null && heard !== null && lostTo !== undefined && !isEndRetried
 
 /** An entry's severity only rises, and its keys only grow. */
-function update(entry: Entry, { state, severity, cause, stop, keys = [] }: Subject): void {
+function update(entry: Entry, { state, severity, cause, news, accountIds, keys = [] }: Subject, nowMs: number): void {
   const { letter } = entry
   entry.resolvedAtMs = null
   entry.cause = cause
-  entry.stop = stop
+  entry.news = news
+  // An earlier console has told what it knew.
+  if (!entry.hasSent && entry.heard !== null) entry.told ??= news ?? []
+  entry.updateAtMs = accountIds && hasNews(entry) ? (entry.updateAtMs ?? nowMs + UPDATE_MS) : undefined
   if (state !== 'idle') entry.isQuiet = state === 'silenced'
   if (SEVERITIES.indexOf(severity) > SEVERITIES.indexOf(severityOf(letter))) letter.labels['severity'] = severity
   if (letter.keys) letter.keys = [...new Set([...letter.keys, ...keys])].slice(0, OUTBOX_LIMITS.keysMax)

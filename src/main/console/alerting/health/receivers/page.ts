@@ -49,6 +49,7 @@ export function toPage({ letter, resolvedAtMs, link }: Notification, language: R
     details = incident,
     fields = '',
     situation,
+    clusters,
     description,
     outcome,
   } = letter.annotations
@@ -63,7 +64,7 @@ export function toPage({ letter, resolvedAtMs, link }: Notification, language: R
     status,
     title: clip(
       oneLine(
-        `[${words[outcome === undefined ? status : 'unobserved']}] ${letter.labels['cluster'] ?? ''}: ${summary}`,
+        `[${words[outcome === undefined ? status : 'unobserved']}] ${clusters ? '' : `${letter.labels['cluster'] ?? ''}: `}${summary}`,
       ),
       BYTES_MAX.title,
     ),
@@ -71,7 +72,7 @@ export function toPage({ letter, resolvedAtMs, link }: Notification, language: R
       details && clip(details, BYTES_MAX.details),
       ...clip(fields, BYTES_MAX.line).split('\n'),
       step ? t`Next step: ${step}`[language] : resolvedAtMs === null ? description : '',
-      situation,
+      clusters ? t`Clusters: ${clusters}`[language] : situation,
       span[language],
     ].flatMap((line) => (line ? [clip(oneLine(line), BYTES_MAX.line)] : [])),
     link: link === null ? null : { url: link, text: words.open },

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { CONSOLE_ALERTS_ID, type AlertState } from '#contract/health'
+import { groupedIncident } from '#contract/incident-groups'
 import type { Incident } from '#contract/incidents'
 import type { ServiceKind } from '#contract/receivers'
 import { sharedFaultId } from '#contract/system'
@@ -133,16 +134,6 @@ describe('people', () => {
     expect(heard()).toEqual(['warning'])
   })
 
-  test('hear once of an incident that becomes part of another', async () => {
-    const { see } = serverOf('slack')
-    const [part, whole] = [incident('part', ['n1']), incident('whole', ['store', 'n1'], { clusterId: 'c2' })]
-    await see([alert('n1')], part)
-    await see([alert('n1'), alert('store', { clusterId: 'c2' })], { ...part, partOf: 'whole' }, whole)
-    expect(heard()).toEqual(['warning'])
-    await see([], ended(whole))
-    expect(heard()).toEqual(['warning', 'resolved'])
-  })
-
   test.each([
     ['critical', 'c1'],
     ['warning', 'c2'],
@@ -167,57 +158,71 @@ describe('people', () => {
       const title = { key: `Title of ${clusterId}.`, parameters: {} }
       return { ...own, judgement: { ...own.judgement, title, ...(hasStopped && { writes: STOPPED }) } }
     }
-    const joined = (first: Incident, other: Incident): Incident[] => [
-      { ...other, partOf: first.id },
-      {
-        ...first,
-        alertIds: [...first.alertIds, ...other.alertIds],
-        dependents: [{ clusterId: other.clusterId, incidentId: other.id, leaderlessMs: 0, leaderlessSinceMs: null }],
-        clusterJudgements: [first, other].map(({ clusterId, judgement }) => ({ clusterId, judgement })),
-      },
-    ]
-    const titles = () => sent().map(({ letter }) => `${letter.labels['cluster']}: ${letter.annotations['summary']}`)
-    const BOTH = ['cache: Title of c2.', 'orders: Title of c1.']
+    /** Returns what is published when the second account joins the first. */
+    function joined(first: Incident, other: Incident): Incident[] {
+      const accounts = [first, other].map((each) => ({ ...each, clusterName: each.clusterId, isStore: false }))
+      return [
+        { ...other, partOf: first.id },
+        groupedIncident(first.id, { kind: 'host', name: 'db1', isSilent: true }, accounts),
+      ]
+    }
+    const titles = () => sent().map(({ letter }) => letter.annotations['summary'])
+    const BOTH = 'Members on db1 went down: writes stopped in c2 and c1'
 
-    test.each(['slack', 'pagerduty'] as const)('on %s hear of each stop, whoever came first', async (kind) => {
-      for (const isCacheFirst of [true, false]) {
-        network.attempts = []
+    test.each(['slack', 'pagerduty'] as const)(
+      'on %s get one page, and an update for the second stop',
+      async (kind) => {
         const { see } = serverOf(kind)
         const [ofOrders, ofCache] = [alone('c1', ORDERS), alone('c2', CACHE)]
         await see([cache()], ofCache)
-        const [part, whole] = isCacheFirst ? joined(ofCache, ofOrders) : joined(ofOrders, ofCache)
-        await see([cache(), orders()], part, whole)
+        await see([cache(), orders()], ...joined(ofCache, ofOrders))
         await wait(60_000)
-        expect(titles()).toEqual(BOTH)
-        expect(new Set(sent().map(({ letter }) => letter.fingerprint)).size).toBe(2)
-        await see([], ended(part), ended(whole))
+        expect(titles()).toEqual(['Title of c2.', BOTH])
+        expect(new Set(sent().map(({ letter }) => letter.fingerprint)).size).toBe(1)
+        await see([], ...joined(ended(ofCache), ended(ofOrders)))
         await wait(60_000)
-        expect(heard()).toEqual(['critical', 'critical', 'resolved', 'resolved'])
-      }
+        expect(heard()).toEqual(['critical', 'critical', 'resolved'])
+      },
+    )
+
+    test('go on with the page of an account that joins an incident which has not paged them', async () => {
+      const { see } = serverOf('slack', { clusters: ['orders'] })
+      const [ofOrders, ofCache] = [alone('c1', ORDERS), alone('c2', CACHE)]
+      await see([orders()], ofOrders)
+      await see([cache(), orders()], ...joined(ofCache, ofOrders))
+      await wait(60_000)
+      await see([cache()], ...joined(ofCache, ended(ofOrders)))
+      await wait(60_000)
+      expect(heard()).toEqual(['critical', 'resolved'])
+      expect(JSON.stringify(sent().map(({ letter }) => letter))).not.toMatch(/cache|c2|no-longer-observed/)
     })
 
     test.each<[string, Options, object]>([
       ['is silenced', {}, { silencedUntilMs: 1 }],
       ['is not routed to them', { clusters: ['orders'] }, {}],
     ])('hear of a stop alone if the other cluster %s', async (_name, options, change) => {
-      for (const clusters of [
-        joined(alone('c2', CACHE), alone('c1', ORDERS)),
-        joined(alone('c1', ORDERS), alone('c2', CACHE)),
-      ]) {
+      const ofCache = { ...alone('c2', CACHE), isSilenced: 'silencedUntilMs' in change }
+      for (const clusters of [joined(ofCache, alone('c1', ORDERS)), joined(alone('c1', ORDERS), ofCache)]) {
         network.attempts = []
         await serverOf('slack', options).see([cache(change), orders()], ...clusters)
         await wait(60_000)
-        expect(titles()).toEqual([BOTH[1]])
+        expect(titles()).toEqual(['Title of c1.'])
       }
     })
 
-    test('hear of a stop although another cluster has made its page critical', async () => {
+    test('get the news that falls together in one update', async () => {
       const { see } = serverOf('slack')
-      const other = alone('c2', CACHE, false)
-      await see([cache()], ...joined(alone('c1', ORDERS, false), other))
-      await see([cache(), orders()], ...joined(alone('c1', ORDERS), other))
+      const failedOver = (each: Incident): Incident => ({ ...each, failover: { from: 'db1', to: 'db2' } })
+      const [ofOrders, ofCache] = [alone('c1', ORDERS), alone('c2', CACHE)]
+      await see([cache(), orders()], ...joined(ofOrders, ofCache))
+      await wait(30_000)
+      await see([cache(), orders()], ...joined(ofOrders, failedOver(ofCache)))
+      await see([cache(), orders()], ...joined(failedOver(ofOrders), failedOver(ofCache)))
       await wait(60_000)
-      expect(heard()).toEqual(['critical', 'critical'])
+      expect(sent().map(({ letter }) => letter.annotations['fields']?.match(/db1 → db2/g)?.length)).toEqual([
+        undefined,
+        2,
+      ])
     })
   })
 

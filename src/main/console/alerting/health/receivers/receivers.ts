@@ -9,7 +9,6 @@ import type { Handlers } from '#wire/handlers'
 import type { MetricFamily } from '#console/platform/metrics/exposition'
 import { isEnabled, type Collection, type Resources } from '#console/platform/resources'
 import { createController, NO_SUCH_RECEIVER, type ControllerPorts } from './controller'
-import { haveWritesStopped } from '../../incidents/paged-apart'
 import { Dispatcher, type DispatcherPorts, type Election } from './dispatcher'
 import type { StoredEntry } from './entry'
 import { outlineOf, type LastDelivery } from './last-deliveries'
@@ -123,8 +122,7 @@ export class Receivers {
 
   /** Call it with each open incident before the first `sync`, and then with each change. */
   onIncident(incident: Incident): void {
-    const hasOwnPage = incident.partOf === undefined || haveWritesStopped(incident.judgement)
-    if (incident.untilMs === null && hasOwnPage) this.dispatcher.incidents.set(incident.id, incident)
+    if (incident.untilMs === null && incident.partOf === undefined) this.dispatcher.incidents.set(incident.id, incident)
     else this.dispatcher.incidents.delete(incident.id)
     this.isStale = true
   }

@@ -1,10 +1,10 @@
 /** Routing: which open alerts or incidents concern a receiver, and how they are worded for it. */
 import { rootCauseOf } from '#contract/diagnosis'
 import { CONSOLE_ALERTS_ID, isFiringUnsilenced, type AlertState } from '#contract/health'
-import { affectedClusterIds, type Incident, type ReportLanguage } from '#contract/incidents'
+import { audiblePart, newsOf } from '#contract/incident-groups'
+import { accountsOf, untilRecovery, type Incident, type ReportLanguage } from '#contract/incidents'
 import { KIND_TRAITS, SEVERITIES, type ReceiverKind, type Severity } from '#contract/receivers'
 import { isSameName } from '#core/base'
-import { accountFor, haveWritesStopped } from '../../incidents/paged-apart'
 import { alertLetter, incidentLetter, type Wording } from './message'
 import type { Subject } from './outbox'
 
@@ -46,21 +46,27 @@ const causeOf = ({ id, diagnosis, judgement: { cause } }: Incident): string | un
 
 function withCauses(alerts: readonly Subject[], incidents: readonly Incident[]): Subject[] {
   const causes = new Map(
-    incidents
-      .filter(({ partOf }) => partOf === undefined)
-      .flatMap((incident) => incident.alertIds.map((id) => [id, causeOf(incident)] as const)),
+    incidents.flatMap(accountsOf).flatMap((account) => account.alertIds.map((id) => [id, causeOf(account)] as const)),
   )
   return alerts.map((alert) => ({ ...alert, cause: causes.get(alert.id) }))
 }
 
-export function subjectsFor(route: Route, situation: Situation): Subject[] {
-  const { alerts, incidents, site, nameOf, wordingOf, isShared } = situation
-  const isSkipped = (clusterId: string): boolean =>
-    route.skipSandbox === true && route.clusterId === null && situation.isSandbox?.(clusterId) === true
-  const concerns = (clusterId: string): boolean =>
+export function isRouted(
+  clusterId: string,
+  route: Route,
+  { nameOf, isSandbox }: Pick<Situation, 'nameOf' | 'isSandbox'>,
+): boolean {
+  const isSkipped = route.skipSandbox === true && route.clusterId === null && isSandbox?.(clusterId) === true
+  return (
     clusterId === CONSOLE_ALERTS_ID ||
     ((route.clusterId ?? clusterId) === clusterId &&
-      (route.clusters?.some((name) => isSameName(name, nameOf(clusterId))) ?? !isSkipped(clusterId)))
+      (route.clusters?.some((name) => isSameName(name, nameOf(clusterId))) ?? !isSkipped))
+  )
+}
+
+export function subjectsFor(route: Route, situation: Situation): Subject[] {
+  const { alerts, incidents, site, nameOf, wordingOf, isShared } = situation
+  const concerns = (clusterId: string): boolean => isRouted(clusterId, route, situation)
   const open = [...alerts.values()]
   const criticalIn = new Set(open.flatMap(({ clusterId, severity }) => (severity === 'critical' ? clusterId : [])))
   const escalationIds = new Set(incidents.flatMap((each) => each.escalationIds ?? []))
@@ -87,19 +93,26 @@ export function subjectsFor(route: Route, situation: Situation): Subject[] {
     ...subjectOf(alert.id, alert.clusterId, [alert]),
     letter: () => alertLetter(alert, wordingOf(alert.clusterId, route.language)),
   })
-  const ofIncident = (incident: Incident): Subject => {
-    const { id, clusterId, alertIds, judgement, partOf } = incident
+  const ofIncident = (whole: Incident): Subject[] => {
+    const incident = audiblePart(whole, concerns)
+    // The page of a receiver that gets only some of its clusters ends with those.
+    if (!incident || untilRecovery(incident).untilMs !== null) return []
+    const { clusterId, alertIds } = incident
     const parts = alertIds.flatMap((alertId) => alerts.get(alertId) ?? []).filter((each) => !pagesAlone(each))
     // Stopped writes page even if no rule has noticed them. A rule that has keeps its pending time and its silences.
-    const isUnnoticed = judgement.writes.state === 'stopped' && !criticalIn.has(clusterId)
-    const subject = subjectOf(id, clusterId, parts, isUnnoticed && !incident.isSilenced ? judgement.severity : 'info')
-    return {
-      ...subject,
-      ...(haveWritesStopped(judgement) && { stop: incident.dependents ? 'shared' : 'alone' }),
-      // The evidence of all its clusters is kept with the whole.
-      cause: causeOf({ ...accountFor(incidents.find((each) => each.id === partOf) ?? incident, clusterId), id }),
-      letter: () => incidentLetter(incident, subject.severity, site, wordingOf(clusterId, route.language)),
-    }
+    const floor = accountsOf(incident).find(
+      (each) => each.judgement.writes.state === 'stopped' && !criticalIn.has(each.clusterId) && !each.isSilenced,
+    )?.judgement.severity
+    const subject = subjectOf(whole.id, clusterId, parts, floor)
+    return [
+      {
+        ...subject,
+        cause: causeOf({ ...incident, id: whole.id }),
+        ...(whole.accounts && { accountIds: whole.accounts.map(({ id }) => id) }),
+        news: newsOf(incident),
+        letter: () => incidentLetter(incident, subject.severity, site, wordingOf(clusterId, route.language)),
+      },
+    ]
   }
   switch (KIND_TRAITS[route.kind].gets) {
     case 'beats':
@@ -108,10 +121,7 @@ export function subjectsFor(route: Route, situation: Situation): Subject[] {
       return withCauses(open.filter(({ clusterId }) => concerns(clusterId)).map(ofAlert), incidents)
     case 'incidents':
       return [
-        ...incidents
-          .map((incident) => accountFor(incident, incident.clusterId))
-          .filter((account) => affectedClusterIds(account).some(concerns))
-          .map(ofIncident),
+        ...incidents.flatMap(ofIncident),
         ...open.filter((alert) => pagesAlone(alert) && concerns(alert.clusterId)).map(ofAlert),
       ]
   }

@@ -7,7 +7,7 @@ import { diagnosed, failedOver, headOf, member, recordOf, SINCE_MS, STOPPED, sym
 
 const keysOf = (proofs: readonly { sentence: { key: string } }[] = []) => proofs.map(({ sentence }) => sentence.key)
 const repairOf = (...given: Parameters<typeof recordOf>) =>
-  incidentFields(judge(recordOf(...given)).whole, SINCE_MS).find(({ id }) => id === 'to-repair')?.value.key
+  incidentFields(judge(recordOf(...given)), SINCE_MS).find(({ id }) => id === 'to-repair')?.value.key
 
 test('each claim of a failover has the observations or lines that prove it', () => {
   const absent = { atMs: SINCE_MS, sentence: { key: 'diagnosis.seen.absent', parameters: { name: 'pg2' } } }
@@ -17,7 +17,7 @@ test('each claim of a failover has the observations or lines that prove it', () 
     ...diagnosed('killed', { lineIds: ['a'], observations: [absent] }),
     stops,
   })
-  const { proofs } = judge(record).whole
+  const { proofs } = judge(record)
   expect(proofs?.cause).toMatchObject([{ lineIds: ['a'] }, absent])
   expect(proofs?.writes.map(({ atMs }) => atMs)).toEqual([SINCE_MS, SINCE_MS + 31_000])
   expect(keysOf(proofs?.loss)).toContain('incident.found.transactions')
@@ -27,7 +27,7 @@ test('each claim of a failover has the observations or lines that prove it', () 
 
 test("a stop of some clients' writes rests on their errors, and not on a missing leader", () => {
   const sentence = { key: 'issue.client-writes.failing', parameters: {} }
-  const { proofs } = judge(recordOf({ head: headOf('client-writes-failing', { sentence }) }, STOPPED)).whole
+  const { proofs } = judge(recordOf({ head: headOf('client-writes-failing', { sentence }) }, STOPPED))
   expect(keysOf(proofs?.writes)).toEqual([sentence.key])
 })
 
@@ -39,7 +39,7 @@ test('of two faults, the title names the member of the cause', () => {
       symptoms: [symptom('standby-astray')],
     },
   )
-  expect(JSON.stringify(judge(record).whole.title)).toContain('pg2')
+  expect(JSON.stringify(judge(record).title)).toContain('pg2')
 })
 
 test('downtime that no poll or log has dated is unknown', () => {
@@ -52,7 +52,7 @@ test('downtime that no poll or log has dated is unknown', () => {
     takeovers: [],
   }
   const stops = [createStop('no-leader', null, { source: 'log', afterMs: 0, beforeMs: 9_000, provenMs: 5_000 })]
-  expect(judge(recordOf({ past, stops }, { writes: 'unknown' })).whole.writes).toMatchObject({
+  expect(judge(recordOf({ past, stops }, { writes: 'unknown' })).writes).toMatchObject({
     state: 'unknown',
     downtime: null,
   })
@@ -68,7 +68,7 @@ test('nothing is left to repair only where polls have shown no fault', () => {
 })
 
 test('a cause in a hidden store takes its proofs with it', () => {
-  const { whole } = judge(recordOf(diagnosed('killed', { clusterId: 'store' })))
-  expect(whole.proofs?.cause).toHaveLength(1)
-  expect(visibleJudgement(whole, 'c1', (id) => id === 'c1').proofs?.cause).toEqual([])
+  const judgement = judge(recordOf(diagnosed('killed', { clusterId: 'store' })))
+  expect(judgement.proofs?.cause).toHaveLength(1)
+  expect(visibleJudgement(judgement, 'c1', (id) => id === 'c1').proofs?.cause).toEqual([])
 })

@@ -1,7 +1,6 @@
 /** Judges an incident from its account alone: cause, severity, title and next step. Pure. */
 import type { CauseLink } from '#contract/diagnosis'
 import { mapClaims, type JudgedCause, type Judgement } from '#contract/judgement'
-import { combineJudgements } from '#contract/judgement-clusters'
 import { judgementMessage } from '#contract/judgement-messages'
 import { CLIENT_WRITES_FAILING, isEngineRule, type LocalizedMessage } from '#core/observe'
 import { TIMING } from '#console/diagnosis/causes/capture'
@@ -16,14 +15,7 @@ import { lagCauseOf } from './lag'
 import { nextStepOf } from './next-step'
 import { severityOf } from './severity'
 import { rejectsLoginAlone } from './steps'
-import { combinedTitleOf, titleOf, type Dependent } from './title'
-
-export interface Judgements {
-  readonly whole: Judgement
-  /** Of its own cluster alone, and of each of its dependents. */
-  readonly own: Judgement
-  readonly dependents: readonly Judgement[]
-}
+import { titleOf } from './title'
 
 type CauseClaim = Claim<JudgedCause | null>
 
@@ -116,7 +108,8 @@ function leadingCauseOf(record: Account, effects: Effects, chain: readonly Cause
   return measured ? new Claim(measured, [proofOfHead(record)], null) : (lagCauseOf(record) ?? partialCauseOf(chain))
 }
 
-function judgeCluster(record: Account, chain: readonly CauseLink[]): Judgement {
+export function judge(record: Account): Judgement {
+  const chain = record.diagnosis?.chain ?? []
   const causes = chain.filter(({ isCause }) => isCause)
   const { writes, loss, toRepair } = claimEffects(record, chain)
   const effects = { writes: writes.value, lostWrites: loss.value, toRepair: toRepair.value }
@@ -134,26 +127,4 @@ function judgeCluster(record: Account, chain: readonly CauseLink[]): Judgement {
     occurrences: record.times,
     actions: record.actions ?? [],
   }
-}
-
-export function judge(record: Account & { readonly dependents?: readonly Dependent[] }): Judgements {
-  const chain = record.diagnosis?.chain ?? []
-  const others = record.dependents?.map(({ kept }) => kept) ?? []
-  const own = judgeCluster(
-    record,
-    chain.filter((link) => others.every(({ clusterId }) => clusterId !== link.clusterId)),
-  )
-  const dependents = others.map((each) =>
-    judgeCluster(
-      each,
-      chain.filter(({ clusterId }) => clusterId === each.clusterId),
-    ),
-  )
-  if (others.length === 0) return { whole: own, own, dependents }
-  const combined = combineJudgements(own, dependents, { isStore: record.dependents?.[0]?.host === undefined })
-  const whole = {
-    ...combined,
-    title: combinedTitleOf(record, record.dependents ?? [], own, dependents, combined.writes),
-  }
-  return { whole, own, dependents }
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { visibleIncident } from '#contract/incidents'
+import { groupedIncident, visibleIncident } from '#contract/incident-groups'
 import { commandOf } from '#contract/judgement-command'
 import { actionMessage, fieldRows, incidentFields } from '#contract/judgement-fields'
 import { t } from '#core/base'
@@ -109,7 +109,7 @@ test.each([
   ['critical', 'Writes to orders blocked by daily-report', LOCKED],
   ['info', 'pg2 stepped down', recordOf({ head: headOf('stepped-down') }, { ...RUNNING, severity: 'info' })],
 ])('%s: %s', (severity, title, record) => {
-  const { whole } = judge(record)
+  const whole = judge(record)
   expect([whole.severity, formatInEnglish(whole.title)]).toEqual([severity, title])
 })
 
@@ -283,7 +283,7 @@ test.each<[string, IncidentRecord, string?, string?]>([
     'cluster set orders --from-file password=FILE',
   ],
 ])('the step after %s', (...[, record, code, command]) => {
-  const { nextStep } = judge(record).whole
+  const { nextStep } = judge(record)
   const found = commandOf(nextStep, { clusterName: 'orders', incidentId: 'i' })
   expect([nextStep?.code, found]).toEqual([code, command ? `quorate ${command}` : null])
 })
@@ -317,13 +317,16 @@ test.each([
   const past = { gap, kind: 'failover', sinceMs: null, takeovers: [] }
   // The polls and the logs bound the same stop.
   const stops = [{ ...vacancy(0, 68_000), source: 'log', sinceMs: null }, vacancy(0, 68_000)]
-  const { whole } = judge(recordOf({ ...failedOver(), losses: [], stops, past }, facts))
-  expect([formatInEnglish(whole.title), fieldRows(whole, 0, formatInEnglish)[1]?.[1]]).toEqual([title, field])
+  const whole = judge(recordOf({ ...failedOver(), losses: [], stops, past }, facts))
+  expect([formatInEnglish(whole.title), fieldRows({ judgement: whole }, 0, formatInEnglish)[1]?.[1]]).toEqual([
+    title,
+    field,
+  ])
 })
 
 test('the step for failing clients sends nobody to a log, whose error the cause quotes', () => {
   const symptoms = [symptom('client-writes-failing', { advice: 'advice.client-writes', stopsWrites: true })]
-  const { nextStep } = judge(recordOf({}, { ...RUNNING, symptoms })).whole
+  const { nextStep } = judge(recordOf({}, { ...RUNNING, symptoms }))
   expect([nextStep!.sentence, nextStep!.detail!].map(formatInEnglish).join()).not.toMatch(/\blog\b/)
 })
 
@@ -331,23 +334,26 @@ test.each([
   [{ isFiring: true }, 'field.unknown'],
   [{}, 'field.repair.none'],
 ])('nothing is left to repair only once the alerts have resolved: %j', (facts, key) => {
-  expect(incidentFields(judge(recordOf({}, { ...RUNNING, ...facts })).whole, 0).at(-1)?.value.key).toBe(key)
+  expect(incidentFields(judge(recordOf({}, { ...RUNNING, ...facts })), 0).at(-1)?.value.key).toBe(key)
 })
 
 test('a process that is gone is all that is known of the cause', () => {
-  const { whole } = judge(recordOf(diagnosed('gone', { isCause: false })))
-  expect(fieldRows(whole, 0, formatInEnglish)[0]).toEqual(['Cause', 'The process on pg2 exited for an unknown reason.'])
+  const whole = judge(recordOf(diagnosed('gone', { isCause: false })))
+  expect(fieldRows({ judgement: whole }, 0, formatInEnglish)[0]).toEqual([
+    'Cause',
+    'The process on pg2 exited for an unknown reason.',
+  ])
 })
 
 test('writes that were in doubt are not called unaffected', () =>
-  expect(judge(recordOf(OVER, { wasInDoubt: true })).whole.writes.state).toBe('unknown'))
+  expect(judge(recordOf(OVER, { wasInDoubt: true })).writes.state).toBe('unknown'))
 
 test.each([
   ['its own cluster', 'c1', 'unknown'],
   ['another cluster', 'c2', 'unaffected'],
 ])('after an election that only the logs of %s (%s) show, writes are %s', (_, clusterId, state) => {
   const record = recordOf(diagnosed('promoted', { isCause: false, clusterId }))
-  expect(judge(record).whole.writes.state).toBe(state)
+  expect(judge(record).writes.state).toBe(state)
 })
 
 test('an incident begins with its stop of writes', () => {
@@ -356,18 +362,18 @@ test('an incident begins with its stop of writes', () => {
 })
 
 test('a name cannot add to a command', () => {
-  const { nextStep } = judge(recordOf({}, { members: [member("--all'; ls", 'down')] })).whole
+  const { nextStep } = judge(recordOf({}, { members: [member("--all'; ls", 'down')] }))
   expect(commandOf(nextStep, { clusterName: 'my db', incidentId: 'i' })).toBe(
     String.raw`quorate plan -- 'my db' start '--all'\''; ls'`,
   )
 })
 
-test('the fields have the bounds, the best count, and who acted', () => {
+test('the fields have one figure, the best count, and who acted', () => {
   const stops = [vacancy(30_400, 31_200)]
   const record = recordOf({ ...failedOver('on-disk'), stops, actions: [{ ...REJOINING, state: 'failed' }] })
-  expect(Object.fromEntries(fieldRows(judge(record).whole, 0, formatInEnglish))).toEqual({
+  expect(Object.fromEntries(fieldRows({ judgement: judge(record) }, 0, formatInEnglish))).toEqual({
     Cause: 'Unknown',
-    'Writes stopped': '30 s to 32 s',
+    'Writes stopped': 'About 31 s',
     'Lost writes': '39 transactions (only on pg2, not saved yet)',
     'Still to repair': 'pg2 is down',
     'What was done': 'Rejoin pg2, by kim: not completed',
@@ -376,21 +382,27 @@ test('the fields have the bounds, the best count, and who acted', () => {
 
 describe('a store that hangs', () => {
   const { symptoms } = leaderless('advice.watch-failover')
-  const kept = recordOf(
+  const shop = recordOf(
     { id: 'shop-0-1', clusterId: 'shop', head: headOf('dependency-down', { nodeIds: [] }) },
     { ...STOPPED, members: [], storeId: 'c1', symptoms: [...symptoms, symptom('dependency-down')] },
   )
-  const dependents = [{ name: 'shop', storeName: 'dcs', kept }]
-  const card = toIncidentCard(recordOf({ ...diagnosed('slow-disk', { isPresent: true }), dependents }, STOPPED))
+  const grouped = (store, dependent) =>
+    groupedIncident(store.id, { kind: 'cluster', clusterId: 'c1' }, [
+      { ...toIncidentCard(store), clusterName: 'dcs', isStore: true },
+      { ...toIncidentCard(dependent), clusterName: 'shop', isStore: false },
+    ])
+  const card = grouped(recordOf(diagnosed('slow-disk', { isPresent: true }), STOPPED), shop)
 
   test('has nothing left to repair only once no cluster has an alert', () => {
-    const firing = [{ ...dependents[0]!, kept: recordOf({ clusterId: 'shop' }, { ...RUNNING, isFiring: true }) }]
-    const { whole } = judge(recordOf({ dependents: firing }, RUNNING))
-    expect(incidentFields(whole, 0).at(-1)?.value.key).toBe('field.unknown')
+    const { judgement } = grouped(
+      recordOf({}, RUNNING),
+      recordOf({ clusterId: 'shop' }, { ...RUNNING, isFiring: true }),
+    )
+    expect(incidentFields(judgement, 0).at(-1)?.value.key).toBe('field.unknown')
   })
 
   test('leads to its disk', () => {
-    expect(formatInEnglish(card.judgement.title)).toBe('Writes stopped in shop: store dcs unavailable')
+    expect(formatInEnglish(card.judgement.title)).toBe('Store dcs is unavailable: writes stopped in shop')
     expect(card.judgement.nextStep).toMatchObject({ code: 'relieve-disk', clusterId: 'c1' })
   })
 
@@ -398,16 +410,16 @@ describe('a store that hangs', () => {
     ['shop', /c1|dcs|pg2/],
     ['c1', /shop/],
   ])('is judged by %s alone for who sees only that', (clusterId, hidden) => {
-    const { judgement, clusterJudgements } = visibleIncident(card, (id) => id === clusterId) ?? {}
+    const { judgement, accounts } = visibleIncident(card, (id) => id === clusterId) ?? {}
     expect(judgement?.nextStep?.clusterId).toBe(clusterId)
-    expect(JSON.stringify([judgement, clusterJudgements])).not.toMatch(hidden)
+    expect(JSON.stringify([judgement, accounts])).not.toMatch(hidden)
   })
 })
 
 test.each(['postgres.read-only-in-part', 'postgres.cnpg-operator-stopped', 'postgres.replay-paused'])(
   '%s states its own cause',
   (code) => {
-    expect(judge(recordOf({ head: headOf(code, { advice: `advice.${code}` }) }, RUNNING)).whole.cause?.kind).toBe(code)
+    expect(judge(recordOf({ head: headOf(code, { advice: `advice.${code}` }) }, RUNNING)).cause?.kind).toBe(code)
   },
 )
 
@@ -415,7 +427,7 @@ test.each([
   ['before you resort to a failover', recordOf({}, leaderless('advice.promote'))],
   ['the startup error', recordOf(FAILED_START)],
 ])('a start is explained: %s', (words, record) => {
-  expect(formatInEnglish(judge(record).whole.nextStep.sentence)).toContain(words)
+  expect(formatInEnglish(judge(record).nextStep.sentence)).toContain(words)
 })
 
 test.each([
@@ -423,7 +435,7 @@ test.each([
   ['a login that one member rejects', headOf('not-observed', { advice: 'advice.fix-login' })],
 ])('%s is not its own cause', (_, head) => {
   const symptoms = [symptom(head.cause, { advice: head.advice, isOnlyMember: true })]
-  expect(judge(recordOf({ head }, { ...RUNNING, symptoms })).whole.cause).toBeNull()
+  expect(judge(recordOf({ head }, { ...RUNNING, symptoms })).cause).toBeNull()
 })
 
 test.each([
@@ -447,7 +459,7 @@ test('a standby that stays paused comes before the restart that began the incide
         symptoms: [symptom('postgres.setting-too-low', { nodeIds })],
       },
     ),
-  ).whole
+  )
   expect([formatInEnglish(title), cause?.kind]).toEqual([expect.stringMatching(/\(pg3\)$/), 'setting-too-low'])
 })
 
@@ -461,13 +473,15 @@ test('a member whose replication login is refused is not recovering', () => {
 })
 
 test('a second stop of writes gives a lower bound if the first is only bounded', () => {
-  const { whole } = judge(recordOf({ stops: [vacancy(39_000, 70_000)] }, STOPPED))
-  expect(fieldRows(whole, SINCE_MS + 15_000, formatInEnglish)[1]?.[1]).toMatch(/^At least 54 s/)
+  const whole = judge(recordOf({ stops: [vacancy(39_000, 70_000)] }, STOPPED))
+  expect(fieldRows({ judgement: whole }, SINCE_MS + 15_000, formatInEnglish)[1]?.[1]).toMatch(/^At least 54 s/)
 })
 
 test('a second stop of writes adds to the first, without the time between them', () => {
-  const { whole } = judge(recordOf({ stops: [vacancy(51_000, 52_000)] }, STOPPED))
-  expect(fieldRows(whole, SINCE_MS + 15_000, formatInEnglish)[1]?.[1]).toMatch(/^66 s so far .*51 s of that before/)
+  const whole = judge(recordOf({ stops: [vacancy(51_000, 52_000)] }, STOPPED))
+  expect(fieldRows({ judgement: whole }, SINCE_MS + 15_000, formatInEnglish)[1]?.[1]).toMatch(
+    /^66 s so far .*51 s of that before/,
+  )
 })
 
 test.each(['on-disk', 'saved', 'archived', 'gone'] as const)('uncounted files that are %s prove no loss', (state) => {
@@ -482,7 +496,7 @@ test.each(['on-disk', 'saved', 'archived', 'gone'] as const)('uncounted files th
 test('the repair of a standby that commits wait for says how writes resume', () => {
   const advice = 'advice.restore-standbys'
   const symptoms = [symptom('quorum-lost', { advice, nodeIds: [], isEffect: true, stopsWrites: true })]
-  expect(judge(recordOf({}, { ...STOPPED, symptoms })).whole.nextStep).toMatchObject({
+  expect(judge(recordOf({}, { ...STOPPED, symptoms })).nextStep).toMatchObject({
     code: 'start',
     detail: { key: advice },
   })
@@ -501,7 +515,7 @@ test('a frozen former primary waits for the last primary, and is resumed with ca
   const frozen = diagnosed('frozen', { isPresent: true })
   const stepWith = (risk, facts = {}) => {
     const members = [member('pg1', 'down'), { ...member('pg2', 'down', true), risk, leader: 'pg1' }]
-    return judge(recordOf(frozen, { members, ...facts })).whole.nextStep
+    return judge(recordOf(frozen, { members, ...facts })).nextStep
   }
   const alone = stepWith('superseded', leaderless('advice.restore-members'))
   expect(alone).toMatchObject({ code: 'start', member: { name: 'pg1' } })
@@ -511,7 +525,7 @@ test('a frozen former primary waits for the last primary, and is resumed with ca
 describe('an attempt changes the step', () => {
   const reason = t`Not enough space.`
   const refusals = (verb, memberId, isUnknown = false) => [{ verb, memberId, reason, isUnknown }]
-  const stepOf = (change, facts) => judge(recordOf(change, facts)).whole.nextStep
+  const stepOf = (change, facts) => judge(recordOf(change, facts)).nextStep
 
   test('a refused start beside a leader leads to a rejoin', () => {
     expect(stepOf({}, {})).toMatchObject({ code: 'start' })

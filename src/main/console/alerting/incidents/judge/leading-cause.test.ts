@@ -5,7 +5,7 @@ import { diagnosed, failedOver, member, recordOf, STOPPED } from './records.fixt
 function causeOf(kinds: string[], state: 'down' | null) {
   const chain = kinds.flatMap((kind) => diagnosed(kind, { isCause: kind !== 'start-failed' }).diagnosis?.chain ?? [])
   const record = recordOf({ diagnosis: { chain, unread: [], savedLines: 0 } }, { members: [member('pg2', state)] })
-  return judge(record).own.cause?.kind
+  return judge(record).cause?.kind
 }
 
 test.each([
@@ -31,5 +31,5 @@ test.each([
 ])('after a leader’s stop that is over, if %s', (_what, kind, facts, leading) => {
   const chain = [diagnosed('stopped', { isPresent: false }), diagnosed(kind, { isCause: kind !== 'still-running' })]
   const diagnosis = { chain: chain.flatMap((each) => each.diagnosis?.chain ?? []), unread: [], savedLines: 0 }
-  expect(judge(recordOf({ ...failedOver(), diagnosis }, facts)).own.cause?.kind).toBe(leading)
+  expect(judge(recordOf({ ...failedOver(), diagnosis }, facts)).cause?.kind).toBe(leading)
 })

@@ -20,7 +20,7 @@ function stepOf(down: Record<string, string[]>, { engine = 'etcd', size = 3 } = 
     { diagnosis: { chain, unread: [], savedLines: 0 } },
     { ...STOPPED, hasLeader: false, members, majority },
   )
-  const { nextStep } = judge(record).own
+  const { nextStep } = judge(record)
   return { code: nextStep?.code, name: nextStep?.member?.name, text: nextStep && formatInEnglish(nextStep.sentence) }
 }
 

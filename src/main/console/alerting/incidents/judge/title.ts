@@ -1,6 +1,6 @@
 /** The title states the impact. Of its wordings, from the richest to the shortest, the first that fits is taken. */
 import { rootCauseOf } from '#contract/diagnosis'
-import { fitsTitle, type JudgedLoss, type Judgement } from '#contract/judgement'
+import { fitsTitle, type JudgedLoss } from '#contract/judgement'
 import { roundedUpMs } from '#contract/judgement-fields'
 import { JUDGEMENT_MESSAGES, judgementMessage as message, type JudgementKey } from '#contract/judgement-messages'
 import { listedNames, type Text } from '#core/base'
@@ -17,11 +17,10 @@ import { isAboutConsumer, isMisdirected } from '#console/diagnosis/causes/sympto
 import { alertRuleAdvising, traitsOf } from '#console/engines/rule-records'
 import type { Account } from '../account'
 import { INCIDENT_LIMITS } from '../limits'
-import { estimatedMsOf } from '../write-stops'
+import { estimatedMsOf, estimateOf } from '../write-stops'
 import { HOST_AWAY } from '../symptoms'
 import { memberOf, stillRunningOf, remainingSymptom, type Effects } from './effects'
 import type { MemberFact, SymptomFact } from './facts'
-import { hostPhraseOf } from './host-title'
 
 /** By the advice of a rule that covers several faults. */
 const ADVICE_PHRASES: Readonly<Record<string, JudgementKey>> = {
@@ -190,13 +189,7 @@ function lossPhrase({ count, unit, isLowerBound }: JudgedLoss): LocalizedMessage
   return message(`title.lost.${unit}`, { count, amount: formatBytes(count), bound: isLowerBound ? '≥' : '' })
 }
 
-/** An estimate stands for its upper bound if that exceeds it by no more than one of these. */
-const TOLERANCE = { ms: 2_000, share: 0.1 } as const
-
 type Duration = Readonly<{ forMs: number; bound: '' | '≤' | '≥' }>
-
-const estimateOf = (record: Account, { downtime }: Effects['writes']): number =>
-  downtime === null ? 0 : Math.min(Math.max(estimatedMsOf(record), downtime.atLeastMs), downtime.atMostMs)
 
 /** The estimate, or the upper bound where clients may have waited much longer. Null if it is too short to matter. */
 function durationOf(record: Account, { writes }: Effects): Duration | null {
@@ -205,11 +198,10 @@ function durationOf(record: Account, { writes }: Effects): Duration | null {
   // Without a known start and end, the field shows the lower bound alone.
   if (writes.isStartUnknown || writes.state === 'unknown')
     return atLeastMs < INCIDENT_LIMITS.needMs ? null : { forMs: atLeastMs, bound: '≥' }
-  const forMs = estimateOf(record, writes)
-  if (forMs < INCIDENT_LIMITS.needMs) return null
-  return atMostMs - forMs <= Math.max(TOLERANCE.ms, TOLERANCE.share * forMs)
-    ? { forMs, bound: '' }
-    : { forMs: roundedUpMs(atMostMs), bound: '≤' }
+  if (estimateOf(record, writes.downtime) < INCIDENT_LIMITS.needMs) return null
+  return writes.aboutMs === undefined
+    ? { forMs: roundedUpMs(atMostMs), bound: '≤' }
+    : { forMs: writes.aboutMs, bound: '' }
 }
 
 function stopPhrase({ writes: { state, isPartial, sinceMs, downtime } }: Effects, duration: Duration | null) {
@@ -243,7 +235,7 @@ function failoverTitles(
     ...(duration === null ? [] : [message(duration.bound ? 'title.downtime.bounded' : 'title.downtime', duration)]),
   ]
   // An election displaces its cause only if it accounts for the downtime.
-  const hasCost = first !== undefined || estimateOf(record, writes) >= INCIDENT_LIMITS.needMs
+  const hasCost = first !== undefined || estimateOf(record, writes.downtime) >= INCIDENT_LIMITS.needMs
   const isCostly = hasCost && estimatedMsOf(record, 'no-leader') >= estimatedMsOf(record, 'refused')
   const isTelling = successor !== undefined || (from !== undefined && (isCostly || record.hasPrimary))
   if (to === undefined || from === to || !isTelling) return []
@@ -305,50 +297,4 @@ export function titleOf(record: Account, effects: Effects): LocalizedMessage {
   return firstThatFits(
     titlesOf(record, effects).flatMap((each) => (isCounted ? [pair(each, times, 'title.comma'), each] : each)),
   )
-}
-
-/** The account of a cluster that depends on the incident's own, or shares a `host` with it. */
-export interface Dependent {
-  readonly name: string
-  readonly storeName: string
-  readonly host?: string
-  readonly kept: Account
-}
-
-/** For an incident with dependents. `own` and `others` are the judgements of its clusters, in their order. */
-export function combinedTitleOf(
-  record: Account,
-  dependents: readonly Dependent[],
-  own: Judgement,
-  others: readonly Judgement[],
-  shownWrites: Judgement['writes'],
-): LocalizedMessage {
-  const struck = [
-    { kept: record, name: undefined, host: dependents[0]?.host, judgement: own },
-    ...dependents.map((each, at) => ({ ...each, judgement: others[at] ?? own })),
-  ]
-  const impacts = struck.flatMap(({ kept, name, judgement }) => {
-    const { lostWrites, writes } = judgement
-    const isLoss = writes.state !== 'stopped' && lostWrites?.verdict === 'lost'
-    const phrase = isLoss ? lossPhrase(lostWrites) : stopPhrase(judgement, durationOf(kept, judgement))
-    const weight = writes.state === 'stopped' ? 2 : Number(isLoss)
-    return phrase ? { phrase, name, judgement, weight, isShown: writes === shownWrites } : []
-  })
-  // A tie goes to the cluster whose writes the fields show, and then to the dependents, which applications use.
-  const worst = impacts
-    .sort((one, other) => one.weight - other.weight || Number(one.isShown) - Number(other.isShown))
-    .at(-1)
-  const [first] = dependents
-  if (first === undefined || (first.host === undefined && worst?.name === undefined)) return own.title
-  const parts = struck
-    .filter(({ host }) => host === first.host)
-    .map(({ kept }) => ({ record: kept, faultKey: wordingsOf(kept, faultOf(kept))[0]?.key }))
-  const fault =
-    first.host === undefined ? message('title.store', { name: first.storeName }) : hostPhraseOf(first.host, parts)
-  if (fault === undefined) return (worst?.judgement ?? own).title
-  const count = new Set(struck.map(({ kept }) => kept.clusterId)).size
-  if (worst === undefined) return firstThatFits([pair(fault, message('title.clusters', { count })), fault, own.title])
-  const { phrase, name } = worst
-  const placed = name === undefined ? phrase : message('title.in', { text: textOf(phrase), name })
-  return firstThatFits([pair(placed, fault), pair(phrase, fault), placed, phrase])
 }

@@ -4,8 +4,19 @@ import type { Proof, WriteImpact } from '#contract/judgement'
 import { causeByKind } from '#core/observe/causes'
 import type { Account, WriteStop } from '../account'
 import { INCIDENT_LIMITS } from '../limits'
-import { downtimeOf, firstPolledMs, loggedStopOf, outageOf, polledStopsOf, unresolvedStopOf } from '../write-stops'
+import {
+  downtimeOf,
+  estimateOf,
+  firstPolledMs,
+  loggedStopOf,
+  outageOf,
+  polledStopsOf,
+  unresolvedStopOf,
+} from '../write-stops'
 import { Claim, proof, proofOfHead } from './claims'
+
+/** An estimate stands for its upper bound if that exceeds it by no more than one of these. */
+const TOLERANCE = { ms: 2_000, share: 0.1 } as const
 
 /** Returns the stop that the logs show, unless it is a mere fault that the polls have not found to stop writes. */
 function loggedStopIn(account: Account): WriteStop | undefined {
@@ -59,12 +70,17 @@ function writesOf(account: Account, chain: readonly CauseLink[]): WriteImpact {
   const sinceMs = Math.min(...[...dated, ...(beginsInLog ? [logged] : [])].map((stop) => stop.sinceMs ?? Infinity))
   // No log is read before a member is in sight again.
   const isReading = facts?.isCatchingUp === true && facts.members.some(({ isUnobserved }) => !isUnobserved)
+  const downtime = downtimeOf(counted)
+  const aboutMs = estimateOf(account, downtime)
+  const hasFigure =
+    aboutMs > 0 && downtime && downtime.atMostMs - aboutMs <= Math.max(TOLERANCE.ms, TOLERANCE.share * aboutMs)
   return {
     state,
     isPartial: others.length > 0 ? others.every(({ isPartial }) => isPartial) : stoppedGroups !== undefined,
     sinceMs: sinceMs === Infinity ? null : sinceMs,
     untilMs: (polled.length > 0 ? polled.at(-1)?.acceptedAtMs : logged?.untilMs) ?? null,
-    downtime: downtimeOf(counted),
+    downtime,
+    ...(hasFigure && { aboutMs }),
     ...(isStartUnknown(account, logged) && { isStartUnknown: true }),
     ...(past && account.untilMs === null && isReading && { isProvisional: true }),
   }
@@ -104,5 +120,6 @@ function proofsInPolls(account: Account, { state }: WriteImpact): Proof[] {
 export function claimWrites(account: Account, chain: readonly CauseLink[]): Claim<WriteImpact> {
   const writes = writesOf(account, chain)
   const proofs = [...proofsInLogs(account, chain), ...proofsInPolls(account, writes)]
-  return new Claim<WriteImpact>(writes, proofs, { ...writes, state: 'unknown', downtime: null })
+  const { aboutMs: _aboutMs, ...unmeasured } = writes
+  return new Claim<WriteImpact>(writes, proofs, { ...unmeasured, state: 'unknown', downtime: null })
 }

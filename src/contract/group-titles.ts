@@ -1,0 +1,90 @@
+/** The title of an incident that spans clusters: what failed, and what that did to the clusters that applications use. */
+import { listed, listedNames, type Text } from '#core/base'
+import { messageText, type LocalizedMessage } from '#core/observe'
+import type { IncidentAccount, IncidentSubject } from './incidents'
+import { fitsTitle } from './judgement'
+import { JUDGEMENT_MESSAGES, judgementMessage as message, type JudgementKey } from './judgement-messages'
+
+/** By the kind of a diagnosed cause, or the code of a host's rule. The first that any account has applies. */
+export const HOST_FAULTS: Readonly<Record<string, JudgementKey>> = {
+  'disk-full': 'title.host.disk-full',
+  'out-of-memory': 'title.host.out-of-memory',
+  rebooted: 'title.host.rebooted',
+  'slow-disk': 'title.host.slow-disk',
+  'host-silent': 'title.host.was-down',
+  'host-away': 'title.host.was-down',
+  partition: 'title.host.cut-off',
+  'host-disk': 'title.host.disk',
+  'host-inodes': 'title.host.inodes',
+  'host-io': 'title.host.slow-disk',
+  'host-memory': 'title.host.memory',
+  'host-cpu': 'title.host.cpu',
+  'host-clock': 'title.host.clock',
+}
+
+const textOf = (phrase: LocalizedMessage): Text => messageText(phrase, JUDGEMENT_MESSAGES)
+
+/** Without evidence from the host itself, it speaks only of the members. */
+function faultOfHosts(isSilent: boolean, accounts: readonly IncidentAccount[]): JudgementKey {
+  if (accounts.every(({ cause }) => cause === 'not-observed')) return 'title.not-observed'
+  const kinds = accounts.flatMap(({ cause, judgement }) => [cause, judgement.cause?.kind])
+  const fault = Object.entries(HOST_FAULTS).find(([kind]) => kinds.includes(kind))?.[1]
+  if (fault) return fault === 'title.host.was-down' && isSilent ? 'title.host.is-down' : fault
+  if (!kinds.includes('refused')) return 'title.host.fell-silent'
+  const isAnyDown = accounts.some(({ judgement }) => judgement.toRepair.some(({ state }) => state === 'down'))
+  return isAnyDown ? 'title.host' : 'title.host.went-down'
+}
+
+/** Undefined if the subject is a store that the reader may not see. */
+function faultOf(subject: IncidentSubject, accounts: readonly IncidentAccount[]): LocalizedMessage | undefined {
+  if (subject.kind === 'host') {
+    const name = listedNames(subject.name)
+    return message(faultOfHosts(subject.isSilent, accounts), {
+      name,
+      names: name,
+      count: subject.name.split(', ').length,
+    })
+  }
+  const store = accounts.find(({ clusterId }) => clusterId === subject.clusterId)
+  const key = store?.judgement.writes.state === 'resumed' ? 'title.store.was-down' : 'title.store.is-down'
+  return store && message(key, { name: store.clusterName })
+}
+
+/** The worst comes first. */
+const IMPACTS: readonly (readonly [JudgementKey, (account: IncidentAccount) => boolean])[] = [
+  ['title.group.stopped', ({ judgement }) => judgement.writes.state === 'stopped'],
+  ['title.group.lost', ({ judgement }) => judgement.lostWrites?.verdict === 'lost'],
+  ['title.group.failed-over', ({ failover }) => failover !== undefined],
+  ['title.group.interrupted', ({ judgement }) => judgement.writes.state === 'resumed'],
+]
+
+const counted = (count: number): Text => textOf(message('title.group.count', { count }))
+
+/** Returns the wordings from the richest to the shortest. Each cluster is named for its worst impact alone. */
+function impactsOf(accounts: readonly IncidentAccount[]): LocalizedMessage[] {
+  const used = accounts.some(({ isStore }) => !isStore) ? accounts.filter(({ isStore }) => !isStore) : accounts
+  const namesOf = (some: readonly IncidentAccount[]): string[] => [...new Set(some.map((each) => each.clusterName))]
+  const worstOf = (account: IncidentAccount) => IMPACTS.find(([, applies]) => applies(account))?.[0]
+  const [worst, next] = IMPACTS.flatMap(([key]) => {
+    const names = namesOf(used.filter((each) => worstOf(each) === key))
+    return names.length > 0 ? { key, names, phrase: message(key, { names: listed(names) }) } : []
+  })
+  if (worst === undefined) return [message('title.clusters', { count: namesOf(accounts).length })]
+  return [
+    ...(next ? [message('title.comma', { first: textOf(worst.phrase), second: textOf(next.phrase) })] : []),
+    worst.phrase,
+    message(worst.key, { names: counted(worst.names.length) }),
+  ]
+}
+
+export function groupTitleOf(
+  subject: IncidentSubject,
+  accounts: readonly IncidentAccount[],
+): LocalizedMessage | undefined {
+  const fault = faultOf(subject, accounts)
+  if (fault === undefined) return undefined
+  const titles = impactsOf(accounts).map((each) =>
+    message('title.colon', { first: textOf(fault), second: textOf(each) }),
+  )
+  return [...titles, fault].find((each) => fitsTitle(textOf(each)))
+}
