@@ -30,6 +30,8 @@ export interface Engine {
   readonly serviceOptions?: Pick<Service, 'pgdata' | 'dataDir' | 'binDir' | 'configFile' | 'logFiles'>
   /** Besides the members. */
   readonly hosts?: readonly string[]
+  /** The store that it starts on the members' own hosts. */
+  readonly store?: Engine
   readonly users: {
     readonly monitor?: string
     readonly database?: string

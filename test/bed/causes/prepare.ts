@@ -5,7 +5,7 @@ import { MEMBERS, type Engine } from '../engine'
 import { etcd } from '../engines/etcd'
 import { SENTINEL_PORT } from '../engines/sentinel'
 import { DATA } from '../host'
-import { deploy, type Layout, type Site } from '../site'
+import { deploy, Site, type Layout } from '../site'
 
 export const SLOW_PACE = { clients: 1, writeMs: 200, retryMs: 500, reconnectMs: 5_000 }
 
@@ -41,11 +41,13 @@ export function declareWithLogs(site: Site): object[] {
     ...db.namesOf(host).map((name) => [name, on(host, engine.service, { dataDir, ...site.serviceOf(host) })]),
     [db.endpoint(host, SENTINEL_PORT), on(host, 'redis-sentinel')],
   ])
-  const stores = (engine.hosts ?? []).map((name) => ({
+  const apart = (engine.hosts ?? []).map((name) => ({
     name,
     address: `etcd://${db.endpoint(name, etcd.port)}`,
     members: { [name]: on(name, 'etcd') },
   }))
+  const beside = engine.store ? declareWithLogs(new Site(site.bed, engine.store)) : []
+  const stores = [...apart, ...beside.map((each) => ({ ...each, name: 'store' }))]
   const cluster = { ...site.declaration(), members: Object.fromEntries(members), dependsOn: stores[0]?.name }
   return [cluster, ...stores]
 }

@@ -40,7 +40,7 @@ export async function hostOf({ bed, db, quorate }: Site, { clusterId, member }: 
 /** Returns why it did not run to its end, or null. */
 export async function operate(
   { quorate }: Pick<Site, 'quorate'>,
-  { clusterId, action }: NextStep,
+  { clusterId, action }: Pick<NextStep, 'clusterId' | 'action'>,
   waive: string[] = [],
 ): Promise<string | null> {
   if (action.kind !== 'operation') return null

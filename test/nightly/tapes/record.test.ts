@@ -2,13 +2,25 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { test } from 'vitest'
 import { present } from '#core/base'
-import { canRun, etcd, mariadb, mongodb, mysql, patroni, postgres, redis, sentinel } from '../../bed'
+import {
+  canRun,
+  estatePatroni,
+  estateSentinel,
+  etcd,
+  mariadb,
+  mongodb,
+  mysql,
+  patroni,
+  postgres,
+  redis,
+  sentinel,
+} from '../../bed'
 import { deployForCauses } from '../../bed/causes/prepare'
 import { Site } from '../../bed/site'
 import { isChosen, SITUATIONS } from '../../tapes/situations'
 import { Taping, writerRecordOf } from '../../tapes/taping'
 
-const ENGINES = [postgres, patroni, redis, sentinel, mariadb, mysql, mongodb, etcd]
+const ENGINES = [postgres, patroni, redis, sentinel, mariadb, mysql, mongodb, etcd, estatePatroni, estateSentinel]
 const PACE = { clients: 1, writeMs: 200, retryMs: 400, reconnectMs: 5_000 }
 
 const filters = process.env['SITUATIONS']?.match(/[^,]+/g) ?? []

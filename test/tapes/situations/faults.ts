@@ -1,4 +1,5 @@
 import { FAULTS } from '../../bed/causes/faults'
+import { powerOff } from '../../bed/outages'
 import { restartAfter, runOn, statements, type Situation, type Situations } from './situation'
 
 const shared = (name: string, more: Partial<Situation> = {}) => ({ ...FAULTS[name], ...more }) as Situation
@@ -38,14 +39,7 @@ const OPEN_DATA_DIRECTORY = failedStart(
 const SHARED_HOST_DOWN: Situation = {
   neighbour: 'sentinel',
   ignoresCause: true,
-  async begin({ bed }, leader) {
-    const reconnect = await bed.drop(
-      leader.name,
-      bed.hosts.flatMap((host) => (host === leader ? [] : host.name)),
-    )
-    const boot = await leader.kill()
-    return () => reconnect().then(boot)
-  },
+  begin: ({ bed }, leader) => powerOff(bed, leader),
 }
 
 /** The server is healthy, and rejects every write of the application. */
