@@ -19,6 +19,8 @@ export interface Page {
   readonly text: string
 }
 
+const incidentOf = ({ text }: Page): string | undefined => /incident=([\w-]+)/.exec(text)?.[1]
+
 function declareCache(site: Site): object {
   const sentinels = MEMBERS.map((host) => {
     const command = (verb: string): string => `/run/service ${verb} redis-sentinel`
@@ -109,9 +111,12 @@ export class Estate {
     return counts.join() === '2,2,3,3' && this.isWriting
   }
 
+  /** Leaves out the late pages of an earlier event's incident. */
   pagesSince(fromMs: number): Page[] {
     const lines = this.bed.switch.log('pager').split('\n').slice(0, -1)
-    return lines.map((line): Page => JSON.parse(line)).filter(({ receivedAtMs }) => receivedAtMs >= fromMs)
+    const pages = lines.map((line): Page => JSON.parse(line))
+    const earlier = pages.flatMap((page) => (page.receivedAtMs < fromMs && incidentOf(page)) || [])
+    return pages.filter((page) => page.receivedAtMs >= fromMs && !earlier.includes(incidentOf(page) ?? ''))
   }
 
   /** A member is called by its host's name or address. */

@@ -7,11 +7,13 @@ import { allow } from '../bed/nemesis/pace'
 import type { Draw } from './draw'
 import type { Estate } from './estate'
 import { EVENTS, type EstateEvent, type Scene } from './events'
-import { grade, type Facts, type Failure } from './grade'
+import { grade, type Facts } from './grade'
 import { Operator } from './operator'
+import type { Verdict } from './score'
 import { experienceOf } from './truth'
 
 export const RESULTS = 'test-results/estate'
+const OVERLOAD = /Polls are delayed|Quorate is overloaded/
 
 function sceneOf(estate: Estate, leaders: string, { victim, cluster }: Draw): Scene {
   const leader = estate.bed.host(leaders)
@@ -53,7 +55,7 @@ function keep({ bed, quorate }: Estate, { seed, kind }: Draw, values: Record<str
   cpSync(quorate.dataDirectory, path.join(folder, 'data'), { recursive: true, filter })
 }
 
-async function observe(scene: Scene, draw: Draw, fromMs: number): Promise<Failure[]> {
+async function observe(scene: Scene, draw: Draw, fromMs: number): Promise<Verdict> {
   const { estate } = scene
   const event: EstateEvent = EVENTS[draw.kind]
   const operator = new Operator(estate, fromMs)
@@ -79,11 +81,11 @@ async function observe(scene: Scene, draw: Draw, fromMs: number): Promise<Failur
   const failures = grade({ ...draw, ...truth, ...received })
   const summary = { ...draw, beganMs, endedMs, ...truth, steps: operator.journal, failures }
   if (failures.length > 0) keep(estate, draw, { summary, applications, ...received })
-  return failures
+  return { failures, wasOverloaded: received.pages.some(({ text }) => OVERLOAD.test(text)) }
 }
 
 /** `leaders` is the host of all leaders. Rejects if the event could not be brought about or read. */
-export async function playRound(estate: Estate, leaders: string, draw: Draw): Promise<Failure[]> {
+export async function playRound(estate: Estate, leaders: string, draw: Draw): Promise<Verdict> {
   const fromMs = Date.now()
   try {
     return await observe(sceneOf(estate, leaders, draw), draw, fromMs)

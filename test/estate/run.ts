@@ -36,9 +36,9 @@ async function useEstate(queue: Draw[], report: (outcome: Outcome) => void): Pro
     estate = await Estate.start()
     let leaders: string | null = present(await estate.gatherLeaders(), 'the leaders start on one host')
     while (draw && leaders !== null) {
-      const failures = await playRound(estate, leaders, draw)
-      report({ draw, failures, durationMs: Date.now() - beganMs })
-      const isSpent: boolean = REOPENABLE.includes(draw.kind) || failures.some(({ point }) => point === 7)
+      const verdict = await playRound(estate, leaders, draw)
+      report({ ...verdict, draw, durationMs: Date.now() - beganMs })
+      const isSpent: boolean = REOPENABLE.includes(draw.kind) || verdict.failures.some(({ point }) => point === 7)
       draw = undefined
       beganMs = Date.now()
       leaders = isSpent ? null : await estate.gatherLeaders()

@@ -3,11 +3,16 @@ import type { Draw } from './draw'
 import { isHarmful } from './events'
 import { POINTS, type Failure } from './grade'
 
+export interface Verdict {
+  readonly failures: readonly Failure[]
+  /** The console paged that its own machine was too busy. That excuses nothing, but may explain a miss. */
+  readonly wasOverloaded?: boolean
+}
+
 /** An event that could not be brought about or read has an `error`, and is a miss. */
-export interface Outcome {
+export interface Outcome extends Verdict {
   readonly draw: Draw
   readonly durationMs: number
-  readonly failures: readonly Failure[]
   readonly error?: string
 }
 
@@ -25,7 +30,8 @@ export const describeOutcome = (outcome: Outcome): string =>
   [
     `${isMiss(outcome) ? 'MISS' : 'ok  '} ${label(outcome.draw)} (${Math.round(outcome.durationMs / 1_000)} s)`,
     ...outcome.failures.map(({ point, reason }) => `       ${point}. ${reason}`),
-    ...(outcome.error === undefined ? [] : [`       Not graded: ${outcome.error}`]),
+    ...(outcome.wasOverloaded ? ['       The console was overloaded. Try a lower --parallel.'] : []),
+    ...(outcome.error === undefined ? [] : [`       Not graded: ${outcome.error.split('\n')[0]}`]),
   ].join('\n')
 
 export function scoreOf(outcomes: readonly Outcome[], drawnCount: number): string {
