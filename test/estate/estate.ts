@@ -83,16 +83,10 @@ export class Estate {
     return [...this.applications.values()].every(({ isWriting }) => isWriting)
   }
 
-  /** Returns the host of both primaries, and makes it etcd's leader too. Returns null if they are apart. */
-  async gatherLeaders(): Promise<string | null> {
-    const { orders, cache, [STORE]: store } = this.databases
-    const [host, ofCache, ofStore] = await Promise.all([orders.primary(), cache.primary(), store.primary()])
-    if (host !== ofCache) return null
-    if (host !== ofStore) {
-      const { header } = JSON.parse(await store.query(host, 'maintenance/status {}'))
-      await store.query(ofStore, `maintenance/transfer-leadership {"targetID":"${header.member_id}"}`)
-    }
-    return host
+  /** Returns the host of all leaders, or null if they are apart. */
+  async hostOfLeaders(): Promise<string | null> {
+    const [first, ...others] = await Promise.all(Object.values(this.databases).map((db) => db.primary()))
+    return others.every((host) => host === first) ? (first ?? null) : null
   }
 
   /** By the engines' own word: each primary has two replicas, and every sentinel and member of etcd responds. */

@@ -1,8 +1,7 @@
 /** `npm run estate` runs this, with its options in the variable ESTATE. */
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { present } from '#core/base'
-import { canRun, estatePatroni, estateSentinel } from '../bed'
+import { canRun, estatePatroni, estateSentinel, MEMBERS } from '../bed'
 import { drawMany, type Draw } from './draw'
 import { Estate } from './estate'
 import type { Kind } from './events'
@@ -34,14 +33,14 @@ async function useEstate(queue: Draw[], report: (outcome: Outcome) => void): Pro
   let beganMs = Date.now()
   try {
     estate = await Estate.start()
-    let leaders: string | null = present(await estate.gatherLeaders(), 'the leaders start on one host')
+    let leaders: string | null = MEMBERS[0]
     while (draw && leaders !== null) {
       const verdict = await playRound(estate, leaders, draw)
       report({ ...verdict, draw, durationMs: Date.now() - beganMs })
       const isSpent: boolean = REOPENABLE.includes(draw.kind) || verdict.failures.some(({ point }) => point === 7)
       draw = undefined
       beganMs = Date.now()
-      leaders = isSpent ? null : await estate.gatherLeaders()
+      leaders = isSpent ? null : await estate.hostOfLeaders()
       if (leaders !== null && endMs - beganMs > EVENT_MS_MIN) draw = queue.shift()
     }
   } catch (error) {
