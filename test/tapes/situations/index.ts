@@ -1,5 +1,6 @@
 import { ACTIVITY_SITUATIONS } from './activity'
 import { CLIENT_ERROR_SITUATIONS } from './client-errors'
+import { ESTATE_SITUATIONS } from './estate'
 import { FAULT_SITUATIONS } from './faults'
 import { HARMLESS_SITUATIONS } from './harmless'
 import { RESTART_SITUATIONS } from './restarts'
@@ -13,6 +14,7 @@ export const SITUATIONS: Situations = {
   ...HARMLESS_SITUATIONS,
   ...CLIENT_ERROR_SITUATIONS,
   ...ACTIVITY_SITUATIONS,
+  ...ESTATE_SITUATIONS,
 }
 
 /** A filter is a whole name, or the part before or after its dot. Without filters, all names match. */
