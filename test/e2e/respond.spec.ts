@@ -70,6 +70,8 @@ test('an incident names its cause, and quotes it to operators only', { tag: '@va
             { env: { ...process.env, QUORATE_TOKEN: token } },
           )
         ).stdout
+      await show('--markdown', file)
+      expect(readFileSync(file, 'utf8')).toMatch(/^# .+\*\*Cluster\*\*: ledger.+## Timeline/s)
       await show('--html', file)
       const other = await (await sharedBrowser()).newPage()
       await other.goto(`${origin}/#token=${token}`)

@@ -4,6 +4,7 @@ import { createApp } from 'vue'
 import type { AlertState } from '#contract/health'
 import type { Incident, IncidentPart } from '#contract/incidents'
 import { withJudgement } from '#contract/incident.fixture'
+import { incidentMarkdown } from '#contract/report/markdown'
 import { createConsoleClient } from '#wire/client'
 import { createFakeConsole } from '../../bridge/fake/serve'
 import { useAlerts } from '../alerts/alerts'
@@ -11,7 +12,6 @@ import { provideConsole } from '../connection/console'
 import { useTime } from '../time/time'
 import { useIncidents } from './incidents'
 import { lanesOf, visibleAtMs } from './model'
-import { incidentReportOf } from './report'
 import { incidentRowsOf, sectionsOf } from './rows'
 
 const part = (atMs: number, kind: IncidentPart['kind'], key: string): IncidentPart => ({
@@ -111,11 +111,11 @@ describe('incidents at a moment', () => {
 it('the report lets no member write Markdown', () => {
   const hostile = part(1_000, 'member', '- ![x](https://a.example)\n\n# <b>`\u001b\u202e')
   const words = { formatMessage: ({ key }: { key: string }) => key, span: String, clock: String, dated: String }
-  const report = incidentReportOf(
-    incident({ what: [hostile.sentence], parts: [hostile] }),
-    { name: hostile.sentence.key, engine: 'e' },
-    words,
-  )
+  const report = incidentMarkdown(incident({ what: [hostile.sentence], parts: [hostile] }), {
+    ...words,
+    language: 'en',
+    clusterOf: () => ({ name: hostile.sentence.key, engine: 'e' }),
+  })
   expect(report.split('\\- !\\[x\\](https\\://a.example) \\# \\<b\\>\\`')).toHaveLength(5)
   expect(report).not.toContain('\u001b')
 })

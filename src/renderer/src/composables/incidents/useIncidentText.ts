@@ -1,11 +1,11 @@
-import type { Incident } from '#contract/incidents'
+import { affectedClusterIds, type Incident } from '#contract/incidents'
 import type { LocalizedMessage } from '#core/observe'
 import { formatLasted } from '#contract/judgement-fields'
-import { locale } from '../../ui/i18n'
+import { incidentMarkdown } from '#contract/report/markdown'
+import { locale, tr } from '../../ui/i18n'
 import { useClusters } from '../clusters/clusters'
 import { useFormat } from '../format/format'
 import { useMessageFormatter } from '../message/useMessageFormatter'
-import { incidentReportOf } from './report'
 import { dateFormat } from '../../ui/intl'
 
 /** Returns the formatters for an incident's text, shared by every place that shows it. */
@@ -17,6 +17,13 @@ export function useIncidentText() {
     dateFormat(locale.value, { dateStyle: 'medium', timeStyle: 'long', hourCycle: 'h23' }).format(atMs)
   /** A message as a title or a field, which has no full stop. */
   const phrase = (message: LocalizedMessage): string => formatMessage(message).replace(/[.。]$/, '')
+  /** An account keeps the name of a cluster that has been removed. */
+  const clusterOf = ({ accounts }: Incident, id: string): { name: string; engine?: string } => ({
+    name: clusters.byId(id)
+      ? clusters.nameOf(id)
+      : (accounts?.find(({ clusterId }) => clusterId === id)?.clusterName ?? clusters.nameOf(id)),
+    engine: clusters.byId(id)?.engine,
+  })
   return {
     dated,
     phrase,
@@ -36,11 +43,14 @@ export function useIncidentText() {
             minute: '2-digit',
             hourCycle: 'h23',
           }).format(atMs),
+    clusterNames: (incident: Incident): string =>
+      affectedClusterIds(incident)
+        .map((id) => clusterOf(incident, id).name)
+        .join(tr`, `),
     report: (incident: Incident, nowMs?: number): string =>
-      incidentReportOf(
+      incidentMarkdown(
         incident,
-        clusters.byId(incident.clusterId) ?? { name: incident.clusterId, engine: '' },
-        { ...format.value, formatMessage, dated },
+        { ...format.value, language: locale.value, formatMessage, dated, clusterOf: (id) => clusterOf(incident, id) },
         nowMs,
       ),
   }

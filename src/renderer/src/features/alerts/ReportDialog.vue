@@ -2,12 +2,12 @@
 /** The report of a period, for a shift handover. */
 import { computed, ref, watch } from 'vue'
 import { INCIDENTS_LISTED_MAX } from '#contract/incidents'
+import { escapeMarkdown } from '#contract/report/markdown'
 import type { Result } from '#core/base'
 import { saveFile } from '../../bridge/desktop'
 import FormDialog from '../../components/editing/FormDialog.vue'
 import { useClusters, useConsole, useFailureFormatter, useRequest, useTime } from '../../composables'
 import { toDateTimeInput } from '../../composables/format/date-input'
-import { escapeMarkdown } from '../../composables/incidents/report'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
 import { CopyButton, FailureNotice, Field, DateTimeInput } from '../../ui'
 import { tr } from '../../ui/i18n'

@@ -3,13 +3,13 @@
 import { computed, ref, type Component } from 'vue'
 import { personOf } from '#contract/approvals'
 import { Bell, Check, Crown, EyeOff, FlaskConical, MessageSquare, Server, Unlink, Wrench } from 'lucide-vue-next'
-import { isNoLongerObserved, NOTE_LIMITS, type IncidentPart } from '#contract/incidents'
+import { accountsOf, isNoLongerObserved, NOTE_LIMITS, type IncidentPart } from '#contract/incidents'
 import { deedsOf } from '#contract/judgement-fields'
+import { omittedPartCount } from '#contract/report/markdown'
 import { CONSOLE } from '#core/observe'
 import FormDialog from '#renderer/components/editing/FormDialog.vue'
 import TriggeredRuns from '#renderer/components/functions/TriggeredRuns.vue'
 import { useAccess, useClusters, useConsole, useMessageFormatter, useMoments, useTime } from '#renderer/composables'
-import { omittedPartCount } from '#renderer/composables/incidents/model'
 import { acknowledgementsOf, isRecorded, type IncidentRow } from '#renderer/composables/incidents/rows'
 import { useIncidentText } from '#renderer/composables/incidents/useIncidentText'
 import { Field, Panel, TextInput } from '#renderer/ui'
@@ -81,7 +81,10 @@ const done = computed((): Entry[] => {
 })
 
 const [isNoting, draft] = [ref(false), ref('')]
-const addNote = () => client.call('incidents.note', { incidentId: incident.value.id, text: draft.value })
+/** A note is kept with one account, and seen by those who see its cluster. */
+const noted = computed(() => accountsOf(incident.value).find(({ clusterId }) => access.can('operate', clusterId)))
+const addNote = () =>
+  client.call('incidents.note', { incidentId: (noted.value ?? incident.value).id, text: draft.value })
 </script>
 
 <template>
@@ -96,12 +99,7 @@ const addNote = () => client.call('incidents.note', { incidentId: incident.value
       >
         {{ showsAll ? tr`Show fewer` : tr`Show all ${incident.parts.length}` }}
       </button>
-      <button
-        v-if="isRecorded(incident) && access.can('operate', incident.clusterId)"
-        type="button"
-        class="q-link"
-        @click="isNoting = true"
-      >
+      <button v-if="isRecorded(incident) && noted" type="button" class="q-link" @click="isNoting = true">
         {{ tr`Add note` }}
       </button>
     </template>

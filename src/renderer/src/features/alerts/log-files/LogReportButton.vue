@@ -6,12 +6,12 @@ import { newMessages, quotedLines, type CountedLine } from '#contract/diagnosis'
 import { caveatsOf, type ExplainedIncident, type LogFilesReport } from '#contract/log-files'
 import { calmText } from '#contract/log-timeline-texts'
 import { entryText, isUndated } from '#contract/logs'
+import { escapeMarkdown, incidentMarkdown, markdownTable } from '#contract/report/markdown'
 import { saveFile } from '#renderer/bridge/desktop'
 import { useFormat, useMessageFormatter, useToasts } from '#renderer/composables'
-import { escapeMarkdown, incidentReportOf } from '#renderer/composables/incidents/report'
 import { useIncidentText } from '#renderer/composables/incidents/useIncidentText'
 import { Button, DropdownMenu } from '#renderer/ui'
-import { labelIn, tr, translate } from '#renderer/ui/i18n'
+import { labelIn, locale, tr, translate } from '#renderer/ui/i18n'
 import { LOG_TIMELINE_LABELS } from './labels'
 import { useTimelineText } from './useTimelineText'
 
@@ -23,7 +23,6 @@ const incidentText = useIncidentText()
 const text = useTimelineText(toRef(props, 'report'))
 
 const dated = (atMs: number): string => (isUndated(atMs) ? '–' : incidentText.dated(atMs))
-const rowOf = (cells: readonly string[]): string => `| ${cells.map(escapeMarkdown).join(' | ')} |`
 
 function table(
   title: string,
@@ -31,9 +30,9 @@ function table(
   rows: readonly string[][],
   omitted: number,
 ): string[] {
-  const head = [rowOf(keys.map((key) => labelIn(LOG_TIMELINE_LABELS, key))), `|${' --- |'.repeat(keys.length)}`]
+  const headings = keys.map((key) => labelIn(LOG_TIMELINE_LABELS, key))
   const note = omitted > 0 ? [tr`Left out: ${omitted}`] : []
-  return rows.length === 0 ? [] : [`## ${title}`, [...head, ...rows.map(rowOf)].join('\n'), ...note]
+  return rows.length === 0 ? [] : [`## ${title}`, markdownTable(headings, rows), ...note]
 }
 
 const list = (title: string, items: readonly string[]): string[] =>
@@ -42,7 +41,14 @@ const list = (title: string, items: readonly string[]): string[] =>
 function sectionOf({ incident, evidence }: ExplainedIncident): string {
   const { engine, members } = props.report
   const cluster = { name: members.map(({ name }) => name).join(', '), engine: engine.name }
-  const formatters = { ...format.value, formatMessage, dated, clock: text.time }
+  const wording = {
+    ...format.value,
+    language: locale.value,
+    formatMessage,
+    dated,
+    clock: text.time,
+    clusterOf: () => cluster,
+  }
   const quote = (line: CountedLine): string =>
     `- ${escapeMarkdown(`${text.time(line.atMs)} ${line.member}: ${entryText(line)}`)}`
   const chain = (incident.diagnosis?.chain ?? []).flatMap(({ sentence, lineIds }) => [
@@ -51,7 +57,7 @@ function sectionOf({ incident, evidence }: ExplainedIncident): string {
   ])
   const news = newMessages(evidence).map(quote)
   return [
-    incidentReportOf(incident, cluster, formatters, incident.untilMs ?? 0)
+    incidentMarkdown(incident, wording, incident.untilMs ?? 0)
       .replace(/^#/gm, '##')
       .trimEnd(),
     ...list(tr`Why it happened`, chain),
