@@ -15,6 +15,7 @@ import {
   useTime,
 } from '../../composables'
 import MaintenanceMark from '../../components/maintenance/MaintenanceMark.vue'
+import { useSpanningIncident } from '../../composables/incidents/useSpanningIncident'
 import { useTerms } from '../../composables/state/useTerms'
 import { stepsDone } from '../../composables/operations/runs'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
@@ -63,6 +64,7 @@ const stale = computed(
 const derivation = useDerivation(() => props.clusterId)
 const operations = useOperations()
 const run = computed(() => operations.of(props.clusterId)[0])
+const spanning = useSpanningIncident()
 const route = router.currentRoute
 const tabs = useClusterTabs(() => props.clusterId)
 const tab = computed(() => tabs.value.find(({ isCurrent }) => isCurrent))
@@ -79,7 +81,7 @@ const group = computed({
     <Button variant="primary" @press="router.push('/')">{{ tr`Go to the overview` }}</Button>
   </EmptyState>
   <div v-else :key="connections" class="frame">
-    <header class="head">
+    <header v-if="!spanning" class="head">
       <div class="title">
         <h1>{{ cluster.name }}</h1>
         <Badge v-if="cluster.recording" tone="accent"><Film :size="11" aria-hidden="true" />{{ tr`Recording` }}</Badge>

@@ -17,7 +17,8 @@ import {
   Waypoints,
 } from 'lucide-vue-next'
 import { t } from '#core/base'
-import { useAccess, useIncidents, useSites } from '../../composables'
+import { useAccess, useIncidents, useSites, useTime } from '../../composables'
+import { useSpanningIncident } from '../../composables/incidents/useSpanningIncident'
 import { DropdownMenu } from '../../ui'
 import { tr, translate } from '../../ui/i18n'
 import SignOutEntry from '../sign-in/SignOutEntry.vue'
@@ -48,10 +49,9 @@ const waysToAdd = computed(() =>
     ({ id, text, about }) => ({ id, text: translate(text), about: translate(about) }),
   ),
 )
-const linkTo = (...roots: [string, ...string[]]) => ({
-  to: `/${roots[0]}`,
-  isCurrent: roots.includes(route.path.split('/')[1] ?? ''),
-})
+const [spanning, time] = [useSpanningIncident(), useTime()]
+const root = computed(() => (spanning.value && !time.recording ? 'incidents' : (route.path.split('/')[1] ?? '')))
+const linkTo = (...roots: [string, ...string[]]) => ({ to: `/${roots[0]}`, isCurrent: roots.includes(root.value) })
 const toggleText = computed(() => (rail.isExpanded ? tr`Collapse sidebar` : tr`Expand sidebar`))
 </script>
 

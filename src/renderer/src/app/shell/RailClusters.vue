@@ -6,6 +6,7 @@ import { computed, reactive, ref } from 'vue'
 import { useRoute } from 'vue-router'
 import { ChevronDown, ChevronRight } from 'lucide-vue-next'
 import { useAccess, useClusters, useRanking } from '../../composables'
+import { useSpanningIncident } from '../../composables/incidents/useSpanningIncident'
 import type { RankedCluster } from '../../composables/ranking/model'
 import { tr } from '../../ui/i18n'
 import { initialsOf } from './initials'
@@ -16,7 +17,8 @@ import { useRail } from './useRail'
 const LISTED_MAX = 40
 const [access, route, clusters, ranking, rail] = [useAccess(), useRoute(), useClusters(), useRanking(), useRail()]
 const initials = computed(() => initialsOf(clusters.list ?? []))
-const isCurrent = ({ cluster }: RankedCluster): boolean => cluster.id === route.params['clusterId']
+const spanning = useSpanningIncident()
+const isCurrent = ({ cluster }: RankedCluster): boolean => !spanning.value && cluster.id === route.params['clusterId']
 const listed = computed(
   () =>
     new Map(

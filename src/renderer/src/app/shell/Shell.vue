@@ -8,6 +8,7 @@ import { fullNameOf } from '#contract/sites'
 import { CONDITION_NAMES } from '#core/observe'
 import { useAccess, useClusters, useConnection, useRanking } from '../../composables'
 import { useScenarioCommands } from '../../features/theory/commands'
+import { useSpanningIncident } from '../../composables/incidents/useSpanningIncident'
 import { hasTimeBar } from '../../composables/time/address'
 import { useTourCommands } from '../../composables/tour/commands'
 import { useTour } from '../../composables/tour/tour'
@@ -53,10 +54,12 @@ useScenarioCommands(paletteOpen)
 useTourCommands()
 
 const clusterId = computed(() => String(route.params['clusterId'] ?? ''))
+const spanning = useSpanningIncident()
 const title = computed(() => {
   const cluster = clusters.byId(clusterId.value)
   const condition = cluster && !ranking.isLoading(cluster.id) && ranking.of(cluster.id)?.condition
   if (cluster?.recording) return `${tr`Recording`}: ${cluster.name}`
+  if (spanning.value) return tr`Incidents`
   if (cluster)
     return [fullNameOf(cluster), condition && translate(CONDITION_NAMES[condition])].filter(Boolean).join(': ')
   return route.meta.title ? translate(route.meta.title) : tr`Overview`

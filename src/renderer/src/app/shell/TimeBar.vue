@@ -3,7 +3,9 @@
 import { computed, ref, toRef } from 'vue'
 import { useRoute } from 'vue-router'
 import { Pause, Play, SkipBack, SkipForward } from 'lucide-vue-next'
+import { partIn } from '#contract/incident-groups'
 import { SPEEDS, useConnection, useFormat, useIncidents, useTime, type Speed } from '../../composables'
+import { useSpanningIncident } from '../../composables/incidents/useSpanningIncident'
 import { useOpenRecordings } from '../../composables/recordings/open-recordings'
 import IncidentSpans from '../../components/incidents/IncidentSpans.vue'
 import { IconButton, Select } from '../../ui'
@@ -22,13 +24,22 @@ const format = useFormat()
 const window = toRef(time, 'range')
 const isTyping = ref(false)
 
-const clusterId = computed(() => (typeof route.params['clusterId'] === 'string' ? route.params['clusterId'] : null))
+const spanning = useSpanningIncident()
+/** Null on the pages of all clusters. A recording is no part of those. */
+const clusterId = computed(() => {
+  const id = route.params['clusterId']
+  return typeof id === 'string' && (!spanning.value || time.recording) ? id : null
+})
 const ticks = useTimeTicks(window, clusterId)
 const gaps = useGaps(window, clusterId)
 const [store, recordings] = [useIncidents(), useOpenRecordings()]
-const incidents = computed(() =>
-  clusterId.value === null ? store.all : (time.recording ? recordings.finalIncidents : store.of)(clusterId.value),
-)
+const incidents = computed(() => {
+  const id = clusterId.value
+  if (id === null) return store.all
+  return time.recording
+    ? recordings.finalIncidents(id).map((each) => (spanning.value ? each : partIn(each, id)))
+    : store.partsOf(id)
+})
 const stops = computed(() =>
   [...ticks.value, ...incidents.value.map(({ sinceMs }) => ({ atMs: sinceMs }))].sort(
     (one, other) => one.atMs - other.atMs,

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** One row for each incident, which leads to its page. Only the first row's next step is filled. */
 import { isNoLongerObserved } from '#contract/incidents'
-import { useClusters, useTime } from '../../composables'
+import { useTime } from '../../composables'
 import type { IncidentRow } from '../../composables/incidents/rows'
 import { useAcknowledgement } from '../../composables/incidents/useAcknowledgement'
 import { incidentRoute, useIncidentText } from '../../composables/incidents/useIncidentText'
@@ -11,18 +11,13 @@ import { labelIn, tr } from '../../ui/i18n'
 import IncidentMark from './IncidentMark.vue'
 import NextStepButton from './NextStepButton.vue'
 
-/** Without `clusterId`, each row names its cluster. */
+/** Without `clusterId`, each row names its clusters. */
 const props = defineProps<{ rows: readonly IncidentRow[]; clusterId?: string | undefined }>()
-const [clusters, time, incidentText, acknowledgement] = [
-  useClusters(),
-  useTime(),
-  useIncidentText(),
-  useAcknowledgement(),
-]
+const [time, incidentText, acknowledgement] = [useTime(), useIncidentText(), useAcknowledgement()]
 
 const detailsOf = ({ incident }: IncidentRow): string =>
   [
-    incident.clusterId !== (props.clusterId ?? incident.clusterId) && clusters.nameOf(incident.clusterId),
+    props.clusterId && incident.dependents?.length && incidentText.clusterNames(incident),
     incident.judgement.cause && incidentText.cause(incident),
     isNoLongerObserved(incident) && tr`no longer observed`,
     incident.reconstructed && tr`Reconstructed`,
@@ -42,7 +37,7 @@ function whenOf({ incident }: IncidentRow): string {
   <ul class="q-divided">
     <li v-for="(row, at) of rows" :key="row.incident.id" :data-incident="row.incident.id">
       <IncidentMark class="severity" :class="row.state" named :standing="row.incident.judgement.severity" />
-      <b v-if="!clusterId">{{ clusters.nameOf(row.incident.clusterId) }}</b>
+      <b v-if="!clusterId">{{ incidentText.clusterNames(row.incident) }}</b>
       <div class="what">
         <RouterLink :to="incidentRoute(row.incident, clusterId)">{{ incidentText.title(row.incident) }}</RouterLink>
         <small>{{ detailsOf(row) }}</small>

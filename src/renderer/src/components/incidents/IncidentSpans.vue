@@ -5,7 +5,6 @@
  */
 import { computed } from 'vue'
 import type { Incident } from '#contract/incidents'
-import { useClusters } from '../../composables/clusters/clusters'
 import { lanesOf, spanStyleOn } from '../../composables/incidents/model'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
 import { tr } from '../../ui/i18n'
@@ -21,7 +20,6 @@ const SPANS_MAX = 200
 /** More would be too thin to see. */
 const LANES_MAX = 5
 const incidentText = useIncidentText()
-const clusters = useClusters()
 /** Oldest first. */
 const spans = computed(() =>
   props.incidents
@@ -33,7 +31,7 @@ const spans = computed(() =>
     .slice(-SPANS_MAX)
     .map((span) => ({
       ...span,
-      text: `${props.namesCluster ? `${clusters.nameOf(span.incident.clusterId)}: ` : ''}${incidentText.line(span.incident)}`,
+      text: `${props.namesCluster ? `${incidentText.clusterNames(span.incident)}: ` : ''}${incidentText.line(span.incident)}`,
     })),
 )
 const lanes = computed(() =>

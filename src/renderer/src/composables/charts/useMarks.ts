@@ -58,7 +58,7 @@ export function useMarks(clusterId: string, range: Readonly<Ref<TimeRange>>, kin
     })),
     ...events.value.map(({ atMs, sentence }) => ({ atMs, text: formatMessage(sentence) })),
     ...incidents
-      .of(clusterId)
+      .partsOf(clusterId)
       .map(({ sinceMs, judgement: { severity, title } }): ChartMark => ({
         atMs: sinceMs,
         tone: TONES[severity],

@@ -1,6 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, shallowReactive, watch } from 'vue'
 import { awaitsAcknowledgement } from '#contract/health'
+import { partIn } from '#contract/incident-groups'
 import { affectedClusterIds, INCIDENTS_LISTED_MAX, type Incident } from '#contract/incidents'
 import { recordingIdOf } from '#contract/recordings'
 import type { Failure } from '#core/base'
@@ -88,11 +89,13 @@ export const useIncidents = defineStore('incidents', () => {
   })
   const of = (clusterId: string): readonly Incident[] =>
     recordingIdOf(clusterId) === null ? (byCluster.value.get(clusterId) ?? NONE) : recordings.knownIncidents(clusterId)
+  /** What these incidents did to that cluster alone. */
+  const partsOf = (clusterId: string): Incident[] => of(clusterId).map((each) => partIn(each, clusterId))
   /** Counts the unsilenced incidents that are open at the moment shown, and those whose loss is unacknowledged. */
   function badgeOf(clusterId?: string): PageBadge {
     const isLive = time.isLiveFor(clusterId ?? '')
     const losses = isLive ? (alerts.active ?? []).filter(awaitsAcknowledgement) : []
-    const counted = (clusterId === undefined ? all.value : of(clusterId)).filter(
+    const counted = (clusterId === undefined ? all.value : partsOf(clusterId)).filter(
       (incident) =>
         (!incident.isSilenced && isOpenAt(incident, isLive ? null : time.viewMs)) ||
         losses.some(({ id }) => incident.alertIds.includes(id)),
@@ -100,5 +103,5 @@ export const useIncidents = defineStore('incidents', () => {
     const isCritical = counted.some(({ judgement }) => judgement.severity === 'critical')
     return { count: counted.length, tone: isCritical ? 'lost' : 'risk' }
   }
-  return { all, of, badgeOf, read, add: upsert, horizonMs }
+  return { all, of, partsOf, badgeOf, read, add: upsert, horizonMs }
 })

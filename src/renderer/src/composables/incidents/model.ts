@@ -11,6 +11,10 @@ const LIMITS = {
 export const isOpenAt = ({ sinceMs, untilMs }: Incident, viewMs: number | null): boolean =>
   viewMs === null ? untilMs === null : sinceMs <= viewMs && viewMs <= (untilMs ?? Infinity)
 
+/** A link may have the id of one of its accounts or alerts. */
+export const hasId = ({ id, accounts = [], alertIds }: Incident, wanted: string): boolean =>
+  id === wanted || accounts.some((each) => each.id === wanted) || alertIds.includes(wanted)
+
 export type IncidentStatus = Incident['judgement']['severity'] | 'silenced' | 'over' | 'unobserved'
 export const endingOf = (incident: Incident): IncidentStatus => (isNoLongerObserved(incident) ? 'unobserved' : 'over')
 export const incidentStatusAt = (incident: Incident, viewMs: number | null): IncidentStatus =>
@@ -37,10 +41,6 @@ export function visibleAtMs({ sinceMs, untilMs, parts }: Incident): number {
     )
   return Math.min(Math.ceil(last?.atMs ?? sinceMs + LIMITS.togetherMs), untilMs ?? Infinity)
 }
-
-/** Returns how many timeline entries of a long incident were not stored. */
-export const omittedPartCount = ({ counts, parts }: Incident): number =>
-  Object.values(counts).reduce((sum, count) => sum + count, 0) - parts.length
 
 /** Gives each span the lowest lane in which it covers no other. `spans` are ordered by their start. */
 export function lanesOf(spans: readonly { readonly fromMs: number; readonly toMs: number }[]): number[] {

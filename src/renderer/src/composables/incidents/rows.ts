@@ -1,5 +1,6 @@
 /** Incidents as lists show them: each once, with its alerts and its state. `viewMs` is null while live. Pure. */
 import { awaitsAcknowledgement, type AlertState } from '#contract/health'
+import { partIn } from '#contract/incident-groups'
 import { isNoLongerObserved, type Acknowledgement, type Incident } from '#contract/incidents'
 import { SEVERITIES } from '#contract/receivers'
 import { stepOfAlert, type AdvisingRule } from '../operations/advice'
@@ -94,6 +95,13 @@ export function incidentRowsOf(
         severityRank(one) - severityRank(other) ||
         other.incident.sinceMs - one.incident.sinceMs,
     )
+}
+
+/** Returns the row of one cluster's own part. */
+export function rowIn(row: IncidentRow, clusterId: string, viewMs: number | null): IncidentRow {
+  const incident = partIn(row.incident, clusterId)
+  const alerts = row.alerts.filter(({ id }) => incident.alertIds.includes(id))
+  return { incident, alerts, state: stateOf(incident, alerts, viewMs) }
 }
 
 export const statusOf = ({ incident, state }: Pick<IncidentRow, 'incident' | 'state'>): IncidentStatus =>

@@ -1,4 +1,5 @@
 /** Repair stands for three verbs, and chooses among them as the judgement of an incident does. */
+import { openPartsIn } from '#contract/incident-groups'
 import type { OfferedVerb, VerbInput } from '#contract/plans'
 import { repairStateOf, repairVerbOf } from '#contract/repair-choice'
 import type { TopologyNode } from '#core/observe'
@@ -21,7 +22,7 @@ export function useRepair(
   const incidents = useIncidents()
 
   function actionFor(node: TopologyNode): { verb: string | null; input: VerbInput } {
-    const open = incidents.of(clusterId).filter(({ untilMs }) => untilMs === null)
+    const open = openPartsIn(incidents.of(clusterId), clusterId)
     for (const { member, action } of open.flatMap(({ judgement }) => judgement.nextStep ?? []))
       if (
         member?.clusterId === clusterId &&

@@ -41,7 +41,7 @@ export const useRanking = defineStore('ranking', () => {
     () =>
       new Map(
         [...(clusters.list ?? []), ...clusters.recorded].flatMap(({ id }) => {
-          const own = incidents.of(id).filter((each) => isOpenAt(each, time.isLiveFor(id) ? null : time.viewMs))
+          const own = incidents.partsOf(id).filter((each) => isOpenAt(each, time.isLiveFor(id) ? null : time.viewMs))
           return own.length === 0 ? [] : [[id, own] as const]
         }),
       ),

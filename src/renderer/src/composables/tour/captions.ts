@@ -15,13 +15,15 @@ export interface Caption {
 }
 
 /** In the order of their moments. The last one is at the end of the recording. */
-export function captionsOf({ sinceMs, judgement, dependents }: Incident, { fromMs, toMs }: Span): Caption[] {
+export function captionsOf({ sinceMs, judgement, subject, dependents }: Incident, { fromMs, toMs }: Span): Caption[] {
   const { writes, lostWrites, actions } = judgement
+  // A card without a subject has dependents only if it is that of a store.
+  const isOfStore = subject ? subject.kind === 'cluster' : Boolean(dependents?.length)
   // A store fails before the writes of its dependent stop.
-  const stopMs = dependents?.length ? sinceMs : writes.sinceMs
+  const stopMs = isOfStore ? sinceMs : writes.sinceMs
   const candidates = [
     { kind: 'calm', atMs: Math.max(fromMs, (stopMs ?? sinceMs) - LEAD_MS) },
-    { kind: dependents?.length ? 'storeStop' : 'stop', atMs: stopMs },
+    { kind: isOfStore ? 'storeStop' : 'stop', atMs: stopMs },
     { kind: 'loss', atMs: lostWrites?.verdict === 'lost' ? writes.untilMs : null },
     { kind: lostWrites?.state === 'saved' ? 'rescue' : 'repair', atMs: actions[0]?.atMs ?? null },
     { kind: 'end', atMs: toMs },

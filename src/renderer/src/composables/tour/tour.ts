@@ -29,7 +29,10 @@ export const useTour = defineStore('tour', () => {
     const incident = opened && recordings.finalIncidents(opened.clusterId).find(({ id }) => id === opened.incidentId)
     if (!incident) return
     // The failure of a store is watched from the cluster that depends on it.
-    const recording = { ...opened, clusterId: (incident.dependents?.[0] ?? incident).clusterId }
+    const recording = {
+      ...opened,
+      clusterId: (incident.accounts?.[0] ?? incident.dependents?.[0] ?? incident).clusterId,
+    }
     const captions = captionsOf(incident, recording)
     await player.show(recording, 'topology', captions[0]?.atMs)
     if (player.current?.id !== recording.id) return

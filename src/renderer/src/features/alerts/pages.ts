@@ -64,5 +64,14 @@ export default {
       order: 51,
       component: () => import('./incident/Page.vue'),
     },
+    {
+      name: 'incident-account',
+      label: t`Incidents`,
+      isRecorded: true,
+      path: 'incidents/:incidentId/account',
+      detailOf: 'incidents',
+      order: 52,
+      component: () => import('./incident/Page.vue'),
+    },
   ],
 } satisfies FeaturePages

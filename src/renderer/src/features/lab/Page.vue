@@ -69,7 +69,7 @@ const members = useStable(() =>
 const outdated = computed(() =>
   managed.state.value?.nodes.flatMap(({ nodeId, isOutdated }) => (isOutdated ? [nodeId] : [])).join(', '),
 )
-const rows = computed(() => faultRows(incidents.of(props.clusterId), managed.faults.value, time.viewMs))
+const rows = computed(() => faultRows(incidents.partsOf(props.clusterId), managed.faults.value, time.viewMs))
 
 const targetLink = ref<{ readonly from: string; readonly to: string } | null>(null)
 const proposal = ref<readonly (readonly string[])[] | null>(null)

@@ -5,6 +5,7 @@
 import { computed, useTemplateRef } from 'vue'
 import { useClusterMoment, useClusters, useDerivation, useTime } from '../../composables'
 import { isOpenAt } from '../../composables/incidents/model'
+import { rowIn } from '../../composables/incidents/rows'
 import { useIncidentRows } from '../../composables/incidents/useIncidentRows'
 import { useClusterRoutes } from '../../composables/state/useClusterRoutes'
 import { useTerms } from '../../composables/state/useTerms'
@@ -29,7 +30,9 @@ const terms = useTerms(() => props.clusterId)
 const routes = useClusterRoutes(() => props.clusterId)
 const { moment } = useClusterMoment(props.clusterId)
 const [{ rows }, derivation] = [useIncidentRows(props.clusterId), useDerivation(props.clusterId)]
-const incidents = computed(() => rows.value.filter(({ state }) => state !== 'resolved'))
+const incidents = computed(() =>
+  rows.value.map((row) => rowIn(row, props.clusterId, time.viewMs)).filter(({ state }) => state !== 'resolved'),
+)
 const stopped = computed(() => derivation.value?.topology.nodes.filter(({ plannedStop }) => plannedStop) ?? [])
 const storeId = computed(
   () => clusters.byId(moment.value?.observations.find((each) => each.dependency)?.dependency?.clusterId ?? '')?.id,

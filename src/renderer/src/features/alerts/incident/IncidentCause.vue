@@ -24,6 +24,8 @@ const props = defineProps<{ incident: Incident; saved: SavedEvidence }>()
 const NO_DIAGNOSIS: Diagnosis = { chain: [], unread: [], savedLines: 0 }
 const formatMessage = useMessageFormatter()
 
+const nameOf = (id: string) => props.incident.accounts?.find(({ clusterId }) => clusterId === id)?.clusterName
+
 const diagnosis = computed(() => props.incident.diagnosis ?? NO_DIAGNOSIS)
 const cause = computed(() => props.incident.judgement.cause)
 const evidence = computed(() => props.saved.evidence)
@@ -78,7 +80,11 @@ const facts = computed(() => evidence.value?.members.flatMap(savedFacts) ?? [])
       <ol v-if="diagnosis.chain.length > 0" class="q-stack">
         <li v-for="(link, at) of diagnosis.chain" :key="at" class="link" :class="{ root: link === root }">
           <span class="number tabular" aria-hidden="true">{{ at + 1 }}</span>
-          <b>{{ formatMessage(link.sentence) }}</b>
+          <p>
+            <b>{{ formatMessage(link.sentence) }}</b> <small v-if="incident.accounts" class="cluster">{{
+              nameOf(link.clusterId)
+            }}</small>
+          </p>
           <div class="proof">
             <Observed
               v-for="(each, index) of link.observations"

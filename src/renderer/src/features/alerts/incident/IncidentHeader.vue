@@ -4,10 +4,10 @@ import { computed } from 'vue'
 import { personOf } from '#contract/approvals'
 import { ChevronRight } from 'lucide-vue-next'
 import type { Evidence } from '#contract/diagnosis'
-import { affectedClusterIds, isNoLongerObserved } from '#contract/incidents'
+import { isNoLongerObserved, type Incident } from '#contract/incidents'
 import { incidentFields } from '#contract/judgement-fields'
 import IncidentMark from '#renderer/components/incidents/IncidentMark.vue'
-import { useClusters, useFormat, useTime } from '#renderer/composables'
+import { useFormat, useTime } from '#renderer/composables'
 import { visibleAtMs } from '#renderer/composables/incidents/model'
 import {
   acknowledgementsOf,
@@ -16,17 +16,26 @@ import {
   statusOf,
   type IncidentRow,
 } from '#renderer/composables/incidents/rows'
-import { useIncidentText } from '#renderer/composables/incidents/useIncidentText'
+import { incidentRoute, useIncidentText } from '#renderer/composables/incidents/useIncidentText'
 import { INCIDENT_STANDING_LABELS } from '#renderer/composables/labels/incidents'
 import { Badge } from '#renderer/ui'
 import { labelIn, tr } from '#renderer/ui/i18n'
+import FieldValue from './FieldValue.vue'
 
-const props = defineProps<{ clusterId: string; row: IncidentRow; evidence: Evidence | null }>()
+const props = defineProps<{ clusterId: string; row: IncidentRow; evidence: Evidence | null; whole?: Incident }>()
 defineEmits<{ open: [atMs: number] }>()
 const TONES = { critical: 'lost', warning: 'risk', info: 'neutral' } as const
-const [clusters, time, format, incidentText] = [useClusters(), useTime(), useFormat(), useIncidentText()]
+const [time, format, incidentText] = [useTime(), useFormat(), useIncidentText()]
 const incident = computed(() => props.row.incident)
 const severity = computed(() => incident.value.judgement.severity)
+
+/** No cluster's header stands above it. */
+const isUnframed = computed(() => incident.value.accounts !== undefined && !props.whole)
+const list = computed(() =>
+  isUnframed.value && !time.recording
+    ? { name: 'all-incidents' }
+    : { name: 'incidents', params: { clusterId: props.clusterId } },
+)
 
 function stateText(): string {
   const { alerts, state } = props.row
@@ -42,12 +51,9 @@ function stateText(): string {
     : ''
 }
 const life = computed(() => {
-  const { sinceMs, untilMs, dependents, judgement } = incident.value
+  const { sinceMs, untilMs, accounts, dependents, judgement } = incident.value
   return [
-    dependents &&
-      affectedClusterIds(incident.value)
-        .map(clusters.nameOf)
-        .join(tr`, `),
+    !accounts && dependents && incidentText.clusterNames(incident.value),
     incident.value.isStartUnknown ? tr`since before ${format.value.when(sinceMs)}` : format.value.when(sinceMs),
     untilMs === null
       ? tr`open for ${format.value.duration(Math.max(1_000, time.knownUntilMs - sinceMs))}`
@@ -66,8 +72,12 @@ const life = computed(() => {
 <template>
   <div class="summary" :class="statusOf(row)">
     <p class="q-row faint tabular">
-      <RouterLink class="q-link" :to="{ name: 'incidents', params: { clusterId } }">{{ tr`All incidents` }}</RouterLink>
+      <RouterLink class="q-link" :to="list">{{ tr`All incidents` }}</RouterLink>
       <ChevronRight :size="12" aria-hidden="true" />
+      <template v-if="whole">
+        <RouterLink class="q-link" :to="incidentRoute(whole, clusterId)">{{ incidentText.title(whole) }}</RouterLink>
+        <ChevronRight :size="12" aria-hidden="true" />
+      </template>
       <span>{{ life }}</span>
       <button type="button" class="q-link" @click="$emit('open', visibleAtMs(incident))">
         {{ tr`Go to this time` }}
@@ -76,25 +86,22 @@ const life = computed(() => {
     <div class="q-row">
       <div class="title">
         <IncidentMark :standing="statusOf(row)" :size-px="20" />
-        <h2>{{ incidentText.title(incident) }}</h2>
+        <component :is="isUnframed ? 'h1' : 'h2'">{{ incidentText.title(incident) }}</component>
         <Badge :tone="TONES[severity]">{{ labelIn(INCIDENT_STANDING_LABELS, severity) }}</Badge>
+        <Badge v-if="isUnframed && time.recording" tone="accent">{{ tr`Recording` }}</Badge>
         <Badge v-if="incident.reconstructed">{{ tr`Reconstructed` }}</Badge>
         <Badge v-if="incident.isRecovering">{{ tr`Recovering` }}</Badge>
       </div>
       <slot />
     </div>
-    <dl v-if="isRecorded(incident)">
+    <dl v-if="isRecorded(incident) && !incident.accounts">
       <div
-        v-for="{ id, label, value, detail, tone } of incidentFields(incident.judgement, time.knownUntilMs, evidence)"
-        :key="id"
-        :data-field="id"
+        v-for="field of incidentFields(incident.judgement, time.knownUntilMs, evidence)"
+        :key="field.id"
+        :data-field="field.id"
       >
-        <dt class="faint">{{ incidentText.phrase(label) }}</dt>
-        <dd>
-          <b class="q-brief" :data-tone="tone" :title="incidentText.phrase(value)">{{
-            incidentText.phrase(value)
-          }}</b> <small v-if="detail">{{ incidentText.phrase(detail) }}</small>
-        </dd>
+        <dt class="faint">{{ incidentText.phrase(field.label) }}</dt>
+        <dd><FieldValue :field="field" :writes="incident.judgement.writes" /></dd>
       </div>
     </dl>
   </div>
@@ -122,6 +129,7 @@ const life = computed(() => {
   align-items: center;
   gap: var(--space-2);
 }
+h1,
 h2 {
   font-size: var(--figure-m);
   letter-spacing: -0.01em;
@@ -137,21 +145,7 @@ dl > * + * {
   border-left: 1px solid var(--line);
 }
 dd {
-  display: flex;
-  flex-wrap: wrap;
-  align-items: baseline;
-  gap: 0 6px;
-}
-b {
   font-size: var(--text-l);
-  font-weight: var(--weight-strong);
-}
-[data-tone='critical'] {
-  color: var(--state-lost);
-}
-[data-tone='none'] {
-  color: var(--text-3);
-  font-weight: var(--weight-normal);
 }
 @media (max-width: 800px) {
   dl {

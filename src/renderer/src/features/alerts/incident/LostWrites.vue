@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** The writes that an incident lost: the fork, its figures, and where they are now. `?commits` lists them. */
 import { computed, ref } from 'vue'
+import { useRoute } from 'vue-router'
 import { epochLabels } from '#contract/field-labels'
 import type { Incident } from '#contract/incidents'
 import type { JudgedLoss } from '#contract/judgement'
@@ -8,7 +9,7 @@ import { incidentFields } from '#contract/judgement-fields'
 import { isListable } from '#contract/lost-writes'
 import { isUnknown } from '#core/observation'
 import { sshHostOf } from '#core/observe'
-import { useAccess, useDerivation, useFormat, useMessageFormatter } from '#renderer/composables'
+import { useAccess, useClusters, useDerivation, useFormat, useMessageFormatter } from '#renderer/composables'
 import { Panel } from '#renderer/ui'
 import { labelIn, tr } from '#renderer/ui/i18n'
 import ForkDrawing from './ForkDrawing.vue'
@@ -16,8 +17,10 @@ import { lossStateLabels } from './labels'
 import LostCommits from './LostCommits.vue'
 import { useQueryFlag } from './useQueryFlag'
 
-const props = defineProps<{ incident: Incident; loss: JudgedLoss }>()
+/** `incident` is an account of `whole`, or the same. */
+const props = defineProps<{ incident: Incident; whole: Incident; loss: JudgedLoss }>()
 const [access, format, formatMessage] = [useAccess(), useFormat(), useMessageFormatter()]
+const [clusters, route] = [useClusters(), useRoute()]
 const clusterId = computed(() => props.loss.member?.clusterId ?? props.incident.clusterId)
 const derivation = useDerivation(() => clusterId.value)
 const nodes = computed(() => derivation.value?.topology.nodes ?? [])
@@ -73,11 +76,15 @@ const canList = computed(
   () => failover.value?.onHost && isListable(failover.value.onHost) && access.canQuote(clusterId.value),
 )
 const isListing = ref(false)
-useQueryFlag('commits', () => (isListing.value = true))
+/** Of several losses, the link means that of the cluster in its address. */
+useQueryFlag(
+  'commits',
+  () => (isListing.value = !props.whole.accounts || route.params['clusterId'] === clusterId.value),
+)
 </script>
 
 <template>
-  <Panel v-if="failover" :heading="tr`Lost writes`">
+  <Panel v-if="failover" :heading="tr`Lost writes`" :note="whole.accounts && clusters.nameOf(clusterId)">
     <template #tools>
       <button v-if="canList && loss.count" type="button" class="q-link" @click="isListing = true">
         {{
@@ -102,7 +109,7 @@ useQueryFlag('commits', () => (isListing.value = true))
         </template>
       </dl>
     </div>
-    <LostCommits v-if="isListing" :incident-id="incident.id" :member="loss.member?.name" @close="isListing = false" />
+    <LostCommits v-if="isListing" :incident-id="whole.id" :member="loss.member?.name" @close="isListing = false" />
   </Panel>
 </template>
 

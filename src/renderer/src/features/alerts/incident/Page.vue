@@ -1,13 +1,16 @@
 <script setup lang="ts">
-/** Finds the incident that a link names. */
+/** Finds the incident that a link names. The route `incident-account` shows only the cluster's own part of it. */
 import { computed, watch } from 'vue'
+import { useRoute } from 'vue-router'
 import { useConsole, useFailureFormatter, useIncidents, useRequest, useTime } from '#renderer/composables'
+import { hasId } from '#renderer/composables/incidents/model'
+import { rowIn } from '#renderer/composables/incidents/rows'
 import { useIncidentRows } from '#renderer/composables/incidents/useIncidentRows'
 import { Button, EmptyState, FailureNotice, LoadingState } from '#renderer/ui'
 import { tr } from '#renderer/ui/i18n'
 import IncidentRecord from './IncidentRecord.vue'
 
-/** `incidentId` may also be that of one of its alerts, or of an incident that was merged into it. */
+/** `incidentId` may also be that of one of its alerts or accounts. */
 const props = defineProps<{ clusterId: string; incidentId: string }>()
 const [client, store, time, describe] = [useConsole(), useIncidents(), useTime(), useFailureFormatter()]
 const { rows, isRead } = useIncidentRows(props.clusterId)
@@ -18,11 +21,10 @@ const {
   value: fetched,
 } = useRequest((signal) => client.call('incidents.get', { incidentId: props.incidentId }, { signal }))
 const row = computed(() =>
-  rows.value.find(
-    ({ incident: { id, alertIds } }) =>
-      id === props.incidentId || id === fetched.value?.id || alertIds.includes(props.incidentId),
-  ),
+  rows.value.find(({ incident }) => hasId(incident, props.incidentId) || incident.id === fetched.value?.id),
 )
+const route = useRoute()
+const isPart = computed(() => route.name === 'incident-account' && row.value?.incident.accounts !== undefined)
 watch(
   () => props.incidentId,
   () => (fetched.value = null),
@@ -38,7 +40,13 @@ watch(
 </script>
 
 <template>
-  <IncidentRecord v-if="row" :key="row.incident.id" :cluster-id="clusterId" :row="row" />
+  <IncidentRecord
+    v-if="row"
+    :key="`${row.incident.id} ${isPart}`"
+    :cluster-id="clusterId"
+    :row="isPart ? rowIn(row, clusterId, time.viewMs) : row"
+    :whole="isPart ? row.incident : undefined"
+  />
   <div v-else class="q-page">
     <LoadingState v-if="busy || !isRead" />
     <FailureNotice
