@@ -101,7 +101,10 @@ test(
       await openCluster(page, 'dcs')
       await expect(page.getByRole('article')).toHaveCount(1, PATIENT)
       await page.getByRole('link', { name: 'Open the incident' }).click()
-      await expect(page.getByRole('article')).toContainText('shop', PATIENT)
+      await expect(page.getByRole('table', { name: 'Affected clusters' }).getByRole('link')).toHaveText(
+        ['shop', 'dcs'],
+        PATIENT,
+      )
       await page.evaluate(() => {
         location.hash = '#/'
       })

@@ -36,7 +36,7 @@ export async function openPage(page: Page, name: string, clusterId?: string, inc
     await routerOf(page)
   ).evaluate((router, to) => router.push(to).then(() => router.currentRoute.value.name), {
     name,
-    params: { ...(clusterId && { clusterId }), ...(name === 'incident' && { incidentId }) },
+    params: { ...(clusterId && { clusterId }), ...(['incident', 'incident-account'].includes(name) && { incidentId }) },
   })
   expect(opened).toBe(name)
   await expect(page.locator('main')).not.toBeEmpty()
