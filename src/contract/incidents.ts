@@ -272,3 +272,7 @@ export const isNoLongerObserved = ({ untilMs, what }: Incident): boolean =>
 /** Returns the incident with the end of its fault, which its evidence does not outlast. */
 export const untilRecovery = (incident: Incident): Incident =>
   incident.recoveredAtMs === undefined ? incident : { ...incident, untilMs: incident.recoveredAtMs }
+
+/** Returns how many timeline entries of a long incident were not stored. */
+export const omittedPartCount = ({ counts, parts }: Incident): number =>
+  Object.values(counts).reduce((sum, count) => sum + count, 0) - parts.length

@@ -5,6 +5,7 @@ import {
   affectedClusterIds,
   changeCaveats,
   changeTime,
+  omittedPartCount,
   reportedParts,
   type Incident,
   type IncidentAccount,
@@ -34,10 +35,6 @@ const tableRow = (cells: readonly string[]): string => `| ${cells.map(escapeMark
 
 export const markdownTable = (headings: readonly string[], rows: readonly (readonly string[])[]): string =>
   [tableRow(headings), `|${' --- |'.repeat(headings.length)}`, ...rows.map(tableRow)].join('\n')
-
-/** Returns how many timeline entries of a long incident were not stored. */
-export const omittedPartCount = ({ counts, parts }: Incident): number =>
-  Object.values(counts).reduce((sum, count) => sum + count, 0) - parts.length
 
 const fieldText = ({ value, detail }: IncidentField, { formatMessage }: MarkdownWording): string =>
   formatMessage(value) + (detail ? ` (${formatMessage(detail)})` : '')

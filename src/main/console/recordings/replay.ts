@@ -104,7 +104,8 @@ function recordHandlers({ contents, revisions, evidence, lostCommits, runs }: Lo
     },
     'incidents.evidence': ({ incidentId }) => ok(evidence.get(incidentId) ?? { members: [], unrecognisedIds: [] }),
     'incidents.lostCommits': ({ incidentId, member }) => {
-      const found = lostCommits.get(incidentId)
+      const whole = incidents.find(({ accounts }) => accounts?.some(({ id }) => id === incidentId))
+      const found = lostCommits.get(whole?.id ?? incidentId)
       return found && found.member === (member ?? found.member)
         ? ok(found)
         : fail('unavailable', t`This recording does not include the lost commits.`)

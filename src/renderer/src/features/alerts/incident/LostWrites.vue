@@ -109,7 +109,7 @@ useQueryFlag(
         </template>
       </dl>
     </div>
-    <LostCommits v-if="isListing" :incident-id="whole.id" :member="loss.member?.name" @close="isListing = false" />
+    <LostCommits v-if="isListing" :incident-id="incident.id" :member="loss.member?.name" @close="isListing = false" />
   </Panel>
 </template>
 
