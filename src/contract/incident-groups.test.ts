@@ -43,7 +43,7 @@ test.each([
     [account('orders', STOPPED), account('etcd', STOPPED)],
   ],
   [
-    'Host db1 is down: orders and cache failed over',
+    'Host db1 is down: cache and orders failed over',
     [account('orders', FAILED_OVER, HOST_SILENT), account('cache', FAILED_OVER), account('etcd', FAILED_OVER)],
   ],
   [

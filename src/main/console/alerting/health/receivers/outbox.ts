@@ -153,7 +153,9 @@ export class Outbox {
       if (ids.has(entry.id) || this.ports.mergedInto(entry.id)) this.orphans.delete(entry)
     for (const entry of this.entries.values()) {
       if (ids.has(entry.id) || entry.resolvedAtMs !== null || this.orphans.has(entry)) continue
-      if (this.ports.mergedInto(entry.id) === null) entry.resolvedAtMs = this.ports.nowMs()
+      if (this.ports.mergedInto(entry.id) !== null) continue
+      entry.resolvedAtMs = this.ports.nowMs()
+      if (wasOwnNetwork(entry)) entry.letter.labels['severity'] = 'warning'
     }
     const { isDisabled } = this.ports.policy()
     this.isFull = false
@@ -479,6 +481,10 @@ export class Outbox {
 }
 
 const hasNews = ({ news = [], told = [] }: Entry): boolean => news.some((each) => !told.includes(each))
+
+/** A console that reached neither its clusters nor this receiver, and now sees them again, was cut off itself. */
+const wasOwnNetwork = ({ letter, heard, attempts }: Entry): boolean =>
+  letter.labels['alertname'] === 'console-blind' && heard === null && attempts > 0
 
 const hasLostEnd = ({ resolvedAtMs, heard, lostTo, isEndRetried }: Entry): boolean =>
   resolvedAtMs !== null && heard !== null && lostTo !== undefined && !isEndRetried

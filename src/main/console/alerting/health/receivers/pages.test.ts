@@ -167,7 +167,7 @@ describe('people', () => {
       ]
     }
     const titles = () => sent().map(({ letter }) => letter.annotations['summary'])
-    const BOTH = 'Members on db1 went down: writes stopped in c2 and c1'
+    const BOTH = 'Members on db1 went down: writes stopped in c1 and c2'
 
     test.each(['slack', 'pagerduty'] as const)(
       'on %s get one page, and an update for the second stop',
