@@ -3,7 +3,7 @@ import type { Gap, IncidentPart } from '#contract/incidents'
 import { termOfReport } from '#core/leadership'
 import { leaderOf, type LocalizedMessage } from '#core/observe'
 import { formatNames } from '#core/observe/message-builders'
-import { RECONNECT_MS, type Episode, type PastFailover } from '../../diagnosis/past/episodes'
+import type { Episode, PastFailover } from '../../diagnosis/past/episodes'
 import { groupOf } from '../../diagnosis/past/evidence'
 import { createAccount, type Account, type IncidentDiagnosis, type RecordedLoss, type WriteStop } from './account'
 import { lossOfWipe, mergeLoss, recordOfLoss } from './failovers'
@@ -112,18 +112,19 @@ export function pastOf(episode: Episode, gap: Gap): NonNullable<Account['past']>
   }
 }
 
-export function stopOf({ writes, stoppedAtMs, resumedAtMs, downtime, period }: Episode): WriteStop | null {
-  if (writes !== 'stopped' && writes !== 'resumed') return null
-  const beforeMs = (resumedAtMs ?? period.toMs) + RECONNECT_MS
-  const bounds = downtime && { afterMs: beforeMs - downtime.atMostMs, beforeMs, provenMs: downtime.atLeastMs }
-  return createStop('no-leader', stoppedAtMs, { source: 'log', untilMs: resumedAtMs, ...bounds })
-}
+export const stopOf = ({ writes, stoppedAtMs, resumedAtMs, bounds }: Episode): WriteStop | null =>
+  writes === 'stopped' || writes === 'resumed'
+    ? createStop('no-leader', stoppedAtMs, { source: 'log', untilMs: resumedAtMs, ...bounds })
+    : null
 
-function headOf({ kind, members, capture: { codes, nodeIds } }: Episode): IncidentDiagnosis {
+function headOf({ kind, members, exit, capture: { codes, nodeIds } }: Episode): IncidentDiagnosis {
   const names = formatNames(members)
   const common = { rank: 0, nodeIds: [...nodeIds], advice: 'advice.unobserved' }
-  if (codes[0] === 'refused' && kind !== 'switchover')
-    return { ...common, family: 'member', cause: 'refused', sentence: incidentMessage('incident.refused', { names }) }
+  if (codes[0] === 'refused' && kind !== 'switchover') {
+    const cause = exit ? 'ended' : 'refused'
+    const sentence = incidentMessage(`incident.${cause}`, { names, ...(exit && { reason: exit }) })
+    return { ...common, family: 'member', cause, sentence }
+  }
   const sentence = incidentMessage(members.length > 0 ? 'incident.stepped-down' : 'incident.leader-changed', {
     name: names,
   })

@@ -1,5 +1,6 @@
 /** Finds the failovers and crashes of a managed cluster in a period that its hosts have recorded. Pure. */
 import type { RecordedEvent } from '#contract/history'
+import { textOf } from '#core/base'
 import type { Term } from '#core/leadership'
 import type { ClusterMoment, NodeObservation } from '#core/observation'
 import { findEpisodes, type Episode } from './episodes'
@@ -17,7 +18,7 @@ export interface Backfilled extends Period {
   readonly momentAt: (atMs: number) => ClusterMoment | null
 }
 
-type Failure = NonNullable<PastMember['failure']> & { readonly nodeId: string }
+type Failure = NonNullable<PastMember['failure']> & { readonly nodeId: string; readonly seenAtMs: number }
 
 /** A failover or a crash, from the last moment before it until it has happened. */
 interface Turn extends Period {
@@ -36,7 +37,7 @@ const failuresIn = ({ events, momentAt }: Backfilled): Failure[] =>
   events.flatMap(({ kind, nodeId, atMs }) => {
     if (kind !== 'node-down' || nodeId === null || pollOf(nodeId, momentAt(atMs))?.reachability === 'timeout') return []
     const back = events.find((each) => each.kind === 'node-up' && each.nodeId === nodeId && each.atMs > atMs)
-    return { nodeId, downAtMs: atMs, backAtMs: back?.atMs ?? null }
+    return { nodeId, seenAtMs: atMs, downAtMs: atMs, backAtMs: back?.atMs ?? null }
   })
 
 function failoversIn({ terms, fromMs, toMs }: Backfilled, failures: readonly Failure[]): Turn[] {
@@ -71,10 +72,11 @@ function episodesOf(turn: Turn, { clusterId, momentAt }: Backfilled): Episode[] 
     if (nodeId !== memberId) return after?.reachability === 'ok' ? { ...member, after } : member
     return groupOf(after)?.leaderId === nodeId ? { ...member, failure } : { ...member, after, failure }
   })
-  return findEpisodes({ clusterId, engine: '', table: undefined, fromMs, toMs, members }).map((episode) => ({
-    ...episode,
-    sinceMs: episode.sinceMs ?? toMs,
-  }))
+  const ended = failure && pollOf(failure.nodeId, momentAt(failure.seenAtMs))
+  const exit = ended?.reachability === 'ended' && textOf(ended, 'reason')
+  // Like a console's polls, those of the hosts show when writes were accepted again.
+  const evidence = { clusterId, engine: '', table: undefined, fromMs, toMs, members, reconnectMs: 0 }
+  return findEpisodes(evidence).map((each) => ({ ...each, sinceMs: each.sinceMs ?? toMs, ...(exit && { exit }) }))
 }
 
 /** Oldest first. */

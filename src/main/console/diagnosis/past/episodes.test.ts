@@ -82,7 +82,7 @@ test('a requested switchover is no failure', () => {
 
 test('a primary that stays stopped for minutes is an outage', () => {
   expect(episodesIn([...PRIMARY, [500, STOPPING], [799, STARTING], [800, READY]])).toMatchObject([
-    { kind: 'outage', sinceMs: at(500), downtime: { atLeastMs: 298_000, atMostMs: 305_000 } },
+    { kind: 'outage', sinceMs: at(500), bounds: { afterMs: at(500), beforeMs: at(805), provenMs: 298_000 } },
   ])
 })
 
@@ -93,7 +93,7 @@ test('a killed primary is dated by its standby, and its rewind gives the loss', 
       kind: 'failover',
       sinceMs: at(1_000),
       untilMs: at(1_104),
-      downtime: { atLeastMs: 28_000, atMostMs: 96_000 },
+      bounds: { afterMs: at(940), beforeMs: at(1_036), provenMs: 28_000 },
       failovers: [{ from: { name: 'n1' }, to: { name: 'n2' }, discarded: { count: 4_096 } }],
     },
   ])
@@ -112,7 +112,7 @@ test('a failed start is the cause of the failover that follows a clean stop', ()
 
 test('a crash that nobody saw end has only an upper bound', () => {
   expect(episodesIn([...PRIMARY, [900, STARTING], [900, RECOVERING], [901, READY]])).toMatchObject([
-    { kind: 'outage', downtime: { atLeastMs: 0, atMostMs: 955_000 }, mayLoseWrites: true },
+    { kind: 'outage', bounds: { afterMs: at(-49), beforeMs: at(906), provenMs: 0 }, mayLoseWrites: true },
   ])
 })
 
@@ -129,7 +129,7 @@ test('without logs, the polls show a failover, and the engine dates it', () => {
         n2: { before: poll('n2', 0, 'standby'), after: poll('n2', END, 'primary', rest) },
       }),
     )
-  expect(episodesWith()).toMatchObject([{ kind: 'failover', sinceMs: null, downtime: { atLeastMs: 0 } }])
+  expect(episodesWith()).toMatchObject([{ kind: 'failover', sinceMs: null, bounds: { provenMs: 0 } }])
   expect(episodesWith({ promotions: [{ memberId: 'n2', atMs: at(70) }] })).toMatchObject([{ sinceMs: at(70) }])
 })
 

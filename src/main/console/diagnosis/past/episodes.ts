@@ -1,7 +1,7 @@
 /** Finds the failovers, crashes and outages of an unobserved period, each with its bounds and diagnosis. Pure. */
 import type { Diagnosis } from '#contract/diagnosis'
 import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
-import type { DurationBounds } from '#contract/judgement'
+import type { Text } from '#core/base'
 import type { Claim } from '#core/leadership'
 import type { GroupObservation } from '#core/observation'
 import { isLeaderRole } from '#core/observe/group-state'
@@ -27,8 +27,8 @@ import { claimsOf, hasLaterTerm, wasPromotedBySentinel } from './leadership'
 const { slackMs, leadMs, togetherMs, faultMs } = TIMING
 /** The newest are kept. */
 const EPISODES_MAX = 20
-/** The time that clients are given to find a new leader. */
-export const RECONNECT_MS = 5_000
+/** A log shows when a leader was ready, but not when its clients found it. */
+const RECONNECT_MS = 5_000
 
 type Named = Pick<Witness, 'nodeId' | 'name'>
 
@@ -70,7 +70,9 @@ export interface Episode {
   readonly stoppedAtMs: number | null
   readonly resumedAtMs: number | null
   /** Within the period. Null if nothing bounds the start of the stop. */
-  readonly downtime: DurationBounds | null
+  readonly bounds: Record<'afterMs' | 'beforeMs' | 'provenMs', number> | null
+  /** How the process ended, if its host has recorded that. */
+  readonly exit?: Text
   /** False if the leader stayed, or the engine's protocol keeps every acknowledged write. */
   readonly mayLoseWrites: boolean
   /** The leader that came back empty, and whose replicas copied that. */
@@ -117,16 +119,14 @@ function joined(disruptions: readonly Disruption[], { clusterId, toMs }: PastEvi
 }
 
 /** `faultAtMs` is the time of the cause, which may have failed writes before it ended the leader. */
-function boundsOf(vacancies: readonly Vacancy[], faultAtMs: number, resumedAtMs: number): DurationBounds | null {
+function boundsOf(vacancies: readonly Vacancy[], faultAtMs: number, resumedAtMs: number, reconnectMs = RECONNECT_MS) {
   const workedAtMs = Math.min(faultAtMs, ...vacancies.map((each) => each.workedAtMs ?? -Infinity))
   if (workedAtMs === -Infinity) return null
   const proven = vacancies.map(
     ({ stoppedAtMs, lastedUntilMs }) => (lastedUntilMs ?? resumedAtMs) - (stoppedAtMs ?? Infinity),
   )
-  return {
-    atLeastMs: Math.floor(Math.max(0, Math.max(...proven) - slackMs)),
-    atMostMs: Math.ceil(resumedAtMs - workedAtMs + RECONNECT_MS),
-  }
+  const provenMs = Math.floor(Math.max(0, Math.max(...proven) - slackMs))
+  return { afterMs: workedAtMs, beforeMs: resumedAtMs + reconnectMs, provenMs }
 }
 
 const named = ({ nodeId, name }: Named): Named => ({ nodeId, name })
@@ -200,7 +200,7 @@ function episodeOf(
   witnesses: readonly Witness[],
   evidence: PastEvidence,
 ): Episode {
-  const { fromMs, toMs, engine, table } = evidence
+  const { fromMs, toMs, engine, table, reconnectMs } = evidence
   const sinceMs = finite(Math.min(...run.map(({ atMs }) => atMs ?? Infinity)))
   const untilMs = finite(Math.max(...run.map(endOf)))
   const members = [...new Set(run.flatMap(({ member }) => member ?? []))].map(named)
@@ -228,7 +228,7 @@ function episodeOf(
   const diagnosis = diagnose(capture, new Map([[engine, table]]))
   const faultAtMs = Math.min(...diagnosis.chain.flatMap(({ isCause, atMs }) => (isCause ? atMs : [])))
   const resumedAtMs = finite(Math.max(...vacancies.map((each) => each.resumedAtMs ?? Infinity)))
-  const downtime = vacancies.length > 0 ? boundsOf(vacancies, faultAtMs, resumedAtMs ?? toMs) : null
+  const bounds = vacancies.length > 0 ? boundsOf(vacancies, faultAtMs, resumedAtMs ?? toMs, reconnectMs) : null
   const isHarmless = members.length === 1 && run.every((each) => each.isHarmless)
   const isStopped = vacancies.length > 0 && resumedAtMs === null
   const lostLeader = run.findLast(({ vacancy }) => vacancy?.resumedAtMs === null)?.member
@@ -243,10 +243,10 @@ function episodeOf(
     failovers,
     isStillCutOff: run.some(isStillCutOff),
     lostLeader: lostLeader ? named(lostLeader) : null,
-    writes: isHarmless ? 'unaffected' : isStopped ? 'stopped' : downtime ? 'resumed' : 'unknown',
+    writes: isHarmless ? 'unaffected' : isStopped ? 'stopped' : bounds ? 'resumed' : 'unknown',
     stoppedAtMs: finite(Math.min(...vacancies.map((each) => each.stoppedAtMs ?? Infinity))),
     resumedAtMs,
-    downtime,
+    bounds,
     mayLoseWrites: !isHarmless && !isLossless(evidence),
     wipedBy: wipedBy ? named(wipedBy) : null,
     capture,

@@ -23,6 +23,8 @@ export interface PastEvidence {
   readonly fromMs: number
   readonly toMs: number
   readonly members: readonly PastMember[]
+  /** The time that clients are given to find a new leader, if not the default. */
+  readonly reconnectMs?: number
 }
 
 export type Period = Pick<PastEvidence, 'fromMs' | 'toMs'>
