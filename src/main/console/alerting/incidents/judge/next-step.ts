@@ -1,6 +1,6 @@
 /** Chooses the one next step: protect the data, remove the cause, restore writes, repair, then account for losses. */
 import { personOf } from '#contract/approvals'
-import { rootCauseOf, type CauseLink } from '#contract/diagnosis'
+import { type CauseLink } from '#contract/diagnosis'
 import type { NextStep, PendingRepair, TakenAction } from '#contract/judgement'
 import { restoreStoreStep } from '#contract/judgement-clusters'
 import { JUDGEMENT_MESSAGES, judgementMessage } from '#contract/judgement-messages'
@@ -303,9 +303,11 @@ function firstAccepted(choices: readonly Choice[], found: Case): NextStep | unde
 }
 
 /** The end of a file is no end of the fault, so its remedy still holds. No page shows such a cluster. */
-function stepForFiles(record: Account): Proposal {
-  const { diagnosis } = record
-  const cause = rootCauseOf(diagnosis) ?? diagnosis?.chain.find(({ kind }) => causeByKind(kind)?.repair)
+function stepForFiles(record: Account, causes: readonly CauseLink[]): Proposal {
+  const { diagnosis, untilMs, past } = record
+  // A member that is still down needs a start that succeeds, whatever has ended it.
+  const obstacle = causes.findLast(({ kind }) => causeByKind(kind)?.prevents === 'start' && untilMs === past?.gap.toMs)
+  const cause = obstacle ?? causes[0] ?? diagnosis?.chain.find(({ kind }) => causeByKind(kind)?.repair)
   const lasting = cause?.isPresent === false ? undefined : cause
   const { leaves, background } = causeByKind(lasting?.kind ?? '') ?? {}
   // A console would repair such a member by an operation, which its background describes.
@@ -319,7 +321,7 @@ function stepForFiles(record: Account): Proposal {
 
 function proposedStep(record: Account, effects: Effects, causes: readonly CauseLink[]): Proposal | null {
   const { facts, untilMs, source } = record
-  if (source === 'files') return stepForFiles(record)
+  if (source === 'files') return stepForFiles(record, causes)
   if (untilMs === null && facts !== undefined) {
     // A member that is only cut off needs no repair of its own.
     const toRepair = effects.toRepair.filter(({ state }) => state !== 'cut-off')
