@@ -54,7 +54,7 @@ function continues(record: IncidentRecord, episode: Episode, gap: Gap): boolean 
   if (failover !== undefined && failover.to === episode.failovers.at(-1)?.to.name) return true
   const isNamed = head.nodeIds.some((id) => nodeIds.includes(id))
   const states = facts?.members.flatMap(({ nodeId, state }) => (nodeIds.includes(nodeId) && state) || []) ?? []
-  const isAboutMember = isNamed && (head.family === 'member' || (isUnobserved(head) && !record.blindness?.isWhole))
+  const isAboutMember = isNamed && (head.family === 'member' || isUnobserved(head))
   if (!isOver)
     return isAboutMember || states.length > 0 || (episode.writes === 'stopped' && polledStopsOf(record).length > 0)
   if (episode.failovers.length === 0 || episode.kind === 'switchover') return false
