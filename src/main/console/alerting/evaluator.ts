@@ -231,6 +231,7 @@ export class Evaluator {
   /** A planned change holds back alerts for some time, which must not depend on how the clock is set. */
   onClockJump(byMs: number): void {
     this.switchovers.clear()
+    this.incidents.onClockJump(byMs)
     for (const each of this.runs.values()) each.onClockJump(byMs)
   }
 

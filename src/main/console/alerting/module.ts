@@ -4,7 +4,7 @@ import { controlledServices } from '#contract/operation-settings'
 import { CONSOLE_ALERTS_ID, type AlertState } from '#contract/health'
 import type { incidentsContract } from '#contract/incident-calls'
 import { untilRecovery } from '#contract/incidents'
-import type { lostWritesContract } from '#contract/lost-writes'
+import { isListable, type lostWritesContract } from '#contract/lost-writes'
 import { isRunning } from '#contract/plans'
 import { fail, ok, t } from '#core/base'
 import type { HostStatus } from '#core/observe'
@@ -76,6 +76,7 @@ export class AlertingModule implements Module {
   readonly #modules: Needs
   /** Before the start, and for a command, the clusters of the configuration file are missing but not removed. */
   #knowsAllClusters = false
+  #clockOffsetMs = 0
   #lostWrites: LostWritesCounter | null = null
   #stops: readonly (() => void)[] = []
 
@@ -114,7 +115,6 @@ export class AlertingModule implements Module {
       onPlanned: (clusterId) => live.markPlannedChange(clusterId),
       notify: (incident, messages) => this.notifier.onAccount(incident, messages),
     })
-    clock.onJump(({ byMs }) => this.evaluator.onClockJump(byMs))
     this.health = this.evaluator.health
     const isOwn = (clusterId: string): boolean => describe(clusterId) !== undefined
     resources.control(ruleResource, ruleController(this.health.rules, resources.clusters, isOwn))
@@ -170,7 +170,11 @@ export class AlertingModule implements Module {
     ) => {
       const found = this.incidents.find(incidentId)
       if (!found.ok) return found
-      const listed = await this.#modules.operations.operations.lostCommits(found.value, member, signal)
+      // Members of several clusters may have the same name, so an account's id stands for its own commits, if any.
+      const own = found.value.accounts?.find(
+        ({ id, lostWrites = [] }) => id === incidentId && lostWrites.some(({ onHost }) => onHost && isListable(onHost)),
+      )
+      const listed = await this.#modules.operations.operations.lostCommits(own ?? found.value, member, signal)
       if (listed.ok) this.incidents.noteLossListed(found.value.id)
       return listed
     }
@@ -267,6 +271,7 @@ export class AlertingModule implements Module {
   }
 
   onUpdate(update: ClusterUpdate): void {
+    this.#followClock()
     if (this.#modules.clusters.activeRecorder)
       this.catchUp.onUpdate(update, () => this.evaluator.onClusterUpdate(update))
     if (update.changed) this.badge.onDerivation(update.derivation)
@@ -280,6 +285,15 @@ export class AlertingModule implements Module {
 
   close(): void {
     this.receivers.close()
+  }
+
+  /** The clock's listeners hear of a jump only after the first update that has the new time. */
+  #followClock(): void {
+    const byMs = this.#modules.platform.clock.offsetMs() - this.#clockOffsetMs
+    if (byMs === 0) return
+    this.#clockOffsetMs += byMs
+    this.evaluator.onClockJump(byMs)
+    this.catchUp.onClockJump(byMs)
   }
 
   #suspectedAtMs(clusterId: string): number | null {

@@ -55,6 +55,14 @@ export class Gaps {
     this.#drainedAtMs = toMs + DRAIN_MS
   }
 
+  /** No time has passed unobserved. */
+  onClockJump(byMs: number): void {
+    this.#seenAtMs &&= this.#seenAtMs + byMs
+    this.#firstSeenAtMs &&= this.#firstSeenAtMs + byMs
+    this.#drainedAtMs &&= this.#drainedAtMs + byMs
+    this.#open &&= { ...this.#open, fromMs: this.#open.fromMs + byMs }
+  }
+
   /** Returns the gap that this update ends. */
   observe({ moment, quietMs = 0 }: ClusterUpdate, staleAfterMs: number): EndedGap | null {
     const { expected, observations } = moment

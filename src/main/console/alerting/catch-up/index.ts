@@ -133,6 +133,10 @@ export class CatchUp {
     if (toMs - fromMs > INCIDENT_LIMITS.gapMs) for (const { gaps } of this.#watched.values()) gaps.open(fromMs, toMs)
   }
 
+  onClockJump(byMs: number): void {
+    for (const { gaps } of this.#watched.values()) gaps.onClockJump(byMs)
+  }
+
   /** Resolves once all gaps are read. `sinceMs` replaces the start of the look-back before a first attach. */
   async complete(clusterId: string, sinceMs?: number): Promise<readonly UnreadSource[]> {
     const watched = this.#watch(clusterId)

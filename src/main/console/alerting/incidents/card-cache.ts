@@ -17,7 +17,14 @@ const cards = new WeakMap<IncidentRecord, CachedCard>()
 
 /** No card shows the omitted times. */
 function withoutClocks(record: IncidentRecord): unknown {
-  const { causeAtMs: _causeAtMs, graveAtMs: _graveAtMs, calmAtMs: _calmAtMs, blindness, ...others } = record
+  const {
+    causeAtMs: _causeAtMs,
+    graveAtMs: _graveAtMs,
+    calmAtMs: _calmAtMs,
+    workedAtMs: _workedAtMs,
+    blindness,
+    ...others
+  } = record
   const checkpoint = blindness && Math.floor(blindness.forMs / INCIDENT_LIMITS.unsavedMs)
   return [others, blindness?.isWhole, blindness?.members, checkpoint]
 }

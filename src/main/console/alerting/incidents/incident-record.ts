@@ -42,6 +42,8 @@ export const incidentRecordSchema = v.object({
   /** When it last had a failure, and when its fault was last seen to be absent. */
   graveAtMs: v.exactOptional(number),
   calmAtMs: v.exactOptional(number),
+  /** Writes worked at or after this time. It bounds a stop that only a later console finds. */
+  workedAtMs: v.exactOptional(number),
   /** The longest interval between two occurrences of its cause. */
   pauseMs: number,
   /** Its stop of writes can be neither seen nor ruled out now. */

@@ -29,6 +29,7 @@ import {
   type TrackedIncident,
 } from './correlation'
 import type { RecordedLoss } from './account'
+import { shiftTimes } from './clock-jump'
 import {
   addOutcome,
   addAcknowledgement,
@@ -132,6 +133,12 @@ export class IncidentTracker {
     this.isResumed = open.length > 0
     this.lastStepMs = this.isResumed ? Math.max(seenUntilMs ?? 0, ...open.map(({ causeAtMs }) => causeAtMs)) : null
     for (const record of open) restoreUnobservedTime(record, this.lastStepMs ?? 0)
+  }
+
+  /** Returns the tracker that goes on after the clock was set, as a restarted console would. */
+  afterClockJump(byMs: number): IncidentTracker {
+    const open = this.open().flatMap(({ record }) => (record.isDraft ? [] : shiftTimes(record, byMs)))
+    return new IncidentTracker(this.clusterId, open, this.lastStepMs && this.lastStepMs + byMs)
   }
 
   /** Records that the user has changed the cluster through Quorate. */

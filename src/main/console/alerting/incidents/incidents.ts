@@ -25,6 +25,7 @@ import { createTopic } from '#wire/topic'
 import type { TrackedIncident } from './correlation'
 import { IncidentTracker } from './incident-tracker'
 import { cachedCardOf, cardOf, type CachedCard } from './card-cache'
+import { shiftTimes } from './clock-jump'
 import { issueOfLoss, needsSettling } from './failovers'
 import type { RecordedLoss } from './account'
 import { addAcknowledgement, addPart, addUnique, type IncidentRecord } from './incident-record'
@@ -338,6 +339,13 @@ export class Incidents {
         Math.abs(atMs - record.sinceMs) < INCIDENT_LIMITS.storeWaitMs
       if (this.lastPublished.has(record) || !awaitsStore) this.publish(tracked, snapshot)
     }
+  }
+
+  /** What is open moves with the clock, so that it lasts no longer or shorter for that. */
+  onClockJump(byMs: number): void {
+    const endedParts = new Set(this.open().flatMap((each) => this.groups.membersOf(each)))
+    for (const each of endedParts) if (each.untilMs !== null) this.saveAmended(shiftTimes(each, byMs))
+    for (const [clusterId, tracker] of this.trackers) this.trackers.set(clusterId, tracker.afterClockJump(byMs))
   }
 
   /** Call it with each round of a quiet cluster that is not observed. */

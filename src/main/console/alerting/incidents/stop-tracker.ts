@@ -101,8 +101,9 @@ export class StopTracker {
     for (const incident of incidents) {
       const { record } = incident
       if (record.untilMs === null) followWrites(incident, snapshot)
+      if (record.untilMs === null && workedAtMs !== null) record.workedAtMs = workedAtMs
       for (const stop of polledStopsOf(record))
-        if (stop.afterMs === null && stop.why !== 'failing') this.#begin(record, stop, workedAtMs, isBusy)
+        if (stop.afterMs === null && stop.why !== 'failing') this.#begin(record, stop, isBusy)
       const watched = this.#watched.get(record)
       if (watched?.stop.untilMs === null) this.#prolong(watched, this.#watch.stoppedMs - stoppedMs)
       // The same stop may be found again.
@@ -116,10 +117,10 @@ export class StopTracker {
   }
 
   /** Unless writes have worked since the previous outage, this one may have begun with that. */
-  #begin(record: IncidentRecord, stop: WriteStop, workedAtMs: number | null, isBusy: boolean): void {
+  #begin(record: IncidentRecord, stop: WriteStop, isBusy: boolean): void {
     const previous = this.#watched.get(record)
     if (previous) previous.stop.provenMs = previous.provenMs
-    stop.afterMs = Math.min(previous?.stop.afterMs ?? workedAtMs ?? record.sinceMs, stop.sinceMs ?? Infinity)
+    stop.afterMs = Math.min(previous?.stop.afterMs ?? record.workedAtMs ?? record.sinceMs, stop.sinceMs ?? Infinity)
     this.#watched.set(record, { stop, awaitsCommit: previous?.awaitsCommit ?? isBusy, provenMs: 0 })
   }
 
