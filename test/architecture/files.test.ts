@@ -3,6 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { files, read, root } from './project'
 
 const BLOB_BYTES_MAX = 256 * 1024
+/** A tape of the estate holds three clusters, through a failover with default timers. */
+const bytesMaxOf = (name: string): number => BLOB_BYTES_MAX * (name.startsWith('test/tapes/recorded/estate.') ? 2 : 1)
 const BANNED_NAMES =
   /(^|[/.-])(utils?|helpers?|common|misc|manager|stuff|temp|old|copy|backup(?!-source)|new)([/.-]|$)/i
 /** This file names what it forbids. */
@@ -65,7 +67,7 @@ describe('files', () => {
   it('are small, but for pictures and the lockfile', () => {
     const large = files.filter(
       ({ name, bytes }) =>
-        bytes > BLOB_BYTES_MAX && name !== 'package-lock.json' && !name.startsWith('docs/screenshots/'),
+        bytes > bytesMaxOf(name) && name !== 'package-lock.json' && !name.startsWith('docs/screenshots/'),
     )
     expect(large.map(({ name }) => name)).toEqual([])
   })
