@@ -145,7 +145,9 @@ describe.skipIf(!canRun(postgres, patroni, etcd, sentinel, mariadb, mongodb)).co
         `one incident of three clusters: ${key.source}`,
         PATIENCE_MS / 2,
         async () =>
-          (await incidents()).find(({ dependents, what }) => dependents?.length === 2 && key.test(what[0]?.key ?? '')),
+          (await incidents()).find(
+            ({ accounts, judgement }) => accounts?.length === 3 && key.test(JSON.stringify(judgement.title)),
+          ),
         shown,
       )
     // An incident that becomes critical sends a further message.
@@ -156,15 +158,17 @@ describe.skipIf(!canRun(postgres, patroni, etcd, sentinel, mariadb, mongodb)).co
       .run(
         `fallocate -l 200M ballast; mount -o remount,size=$(($(df -k --output=used . | tail -1) * 100 / 93))k ${DATA}`,
       )
-    const { changedFirst = [] } = await untilJoined(/^issue\.host-volume/)
+    const { changedFirst = [] } = await untilJoined(/Disk nearly full on n2/)
     const deviations = changedFirst.filter(({ kind }) => !kind.endsWith('-changed'))
     expect.soft(deviations, 'the warning is not its own precursor').toEqual([])
 
     await bed.drop('n1', ['n2', 'n3', 'console'])
     await bed.host('n1').kill()
-    await untilJoined(/^incident\.host-down/)
+    await untilJoined(/Host n1 is down/)
     expect(await incidents(), await shown()).toHaveLength(2)
     expect(pages(), own.log('chat')).toBe(2)
-    await expect.poll(() => own.log('chat'), { timeout: PATIENCE_MS }).toMatch(/\[Critical\] postgres: /)
+    await expect
+      .poll(() => own.log('chat'), { timeout: PATIENCE_MS })
+      .toMatch(/\[Critical\] Host n1 is down: .*postgres/)
   })
 })

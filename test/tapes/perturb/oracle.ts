@@ -21,8 +21,9 @@ const DOWN = [
   'title.went-silent',
   'field.repair.down',
   'incident.silent',
-  'incident.host-down',
-  'incident.host-silent',
+  'title.host',
+  'title.host.is-down',
+  'title.host.was-down',
 ]
 /** A field may shorten a line. */
 const QUOTED_CHARACTERS = 40
