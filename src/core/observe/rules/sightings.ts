@@ -3,7 +3,7 @@ import type { IncidentTraits } from './rule'
 
 export const SIGHTINGS: readonly (IncidentTraits & { readonly code: string })[] = [
   { code: 'killed', shows: ['down'], headline: 'down' },
-  { code: 'ended', shows: ['down'], headline: 'down' },
+  { code: 'ended', shows: ['down'], states: 'cause', headline: 'down' },
   { code: 'refused', shows: ['down'], headline: 'down' },
   { code: 'silent', shows: ['down'], headline: 'silent' },
   { code: 'paused', shows: [], headline: 'silent' },

@@ -247,3 +247,18 @@ describe('a Redis primary that is killed twice', { timeout: 60_000 }, () => {
     ])
   })
 })
+
+test('a member that cannot start after a crash needs its setting corrected first', async () => {
+  const a = postgres([
+    [0, STARTING],
+    [1, 'database system is ready to accept connections'],
+    [100, 'server process (PID 77) was terminated by signal 9: Killed'],
+    [100.1, 'terminating any other active server processes'],
+    [101, 'database system is shut down'],
+    [110, 'unrecognized configuration parameter "shared_bufers" in file "/pg/postgresql.conf" line 9'],
+    [110, 'FATAL:  configuration file "/pg/postgresql.conf" contains errors'],
+  ])
+  const report = await reportOf({ a })
+  expect(chainsOf(report)).toEqual([expect.arrayContaining(['killed', 'bad-setting'])])
+  expect(report.incidents[0]?.incident.judgement.nextStep?.code).toBe('correct-setting')
+})

@@ -2,6 +2,8 @@ import { expect, test } from 'vitest'
 import { EMPTY_HISTORY, withEvidence } from '#core/leadership'
 import type { NodeObservation } from '#core/observation'
 import { expectedMembers, momentOf, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
+import { judge } from '../../alerting/incidents/judge'
+import { accountOfEpisode } from '../../alerting/incidents/reconstruction'
 import { findBackfilledEpisodes } from './backfilled'
 
 const IDS = ['n1', 'n2', 'n3']
@@ -17,7 +19,7 @@ interface Scenario {
   readonly cutOffUntil?: number
 }
 
-function episodesOf({ elections = [], down = {}, cutOffUntil = 0 }: Scenario) {
+function episodesIn({ elections = [], down = {}, cutOffUntil = 0 }: Scenario) {
   function reportOf(id: string, second: number): NodeObservation {
     const [fromSecond, untilSecond] = down[id] ?? [0, 0]
     if (second >= fromSecond && second < untilSecond) return unreachable(id, 'ended', at(second))
@@ -42,7 +44,11 @@ function episodesOf({ elections = [], down = {}, cutOffUntil = 0 }: Scenario) {
     terms: withEvidence(EMPTY_HISTORY, { kind: 'backfilled', reports: SECONDS.flatMap(reportsAt) }).terms,
     events,
     momentAt: (atMs) => momentOf(reportsAt(Math.floor((atMs - NOW) / 1_000)), expectedMembers(IDS), atMs),
-  }).map(({ kind, members, failovers, sinceMs, untilMs, writes }) => [
+  })
+}
+
+function episodesOf(scenario: Scenario) {
+  return episodesIn(scenario).map(({ kind, members, failovers, sinceMs, untilMs, writes }) => [
     kind,
     members[0]?.name,
     failovers[0]?.to.name,
@@ -75,4 +81,11 @@ test.each([12, 50])('a leader that is cut off until second %i has been replaced 
   expect(episodesOf({ elections: [[11, 'n2']], cutOffUntil })).toMatchObject([
     ['failover', 'n1', 'n2', 11, 11, 'resumed'],
   ])
+})
+
+test('a failover has the exit that the host recorded, and the bounds of its polls', () => {
+  const [episode] = episodesIn({ elections: [[11, 'n2']], down: { n1: [10, 13] } })
+  const { cause, writes } = judge(accountOfEpisode(episode!, 'gap', { fromMs: at(0), toMs: at(60), reason: 'closed' }))
+  expect(cause).toMatchObject({ kind: 'ended' })
+  expect(writes.downtime?.atMostMs).toBeLessThanOrEqual(2_000)
 })

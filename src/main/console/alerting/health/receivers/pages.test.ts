@@ -71,6 +71,21 @@ test.each(['slack', 'webhook'] as const)('%s: the cause follows the page, in one
   expect(sent().map(({ letter }) => letter.annotations['diagnosis'])).toEqual(['a crashed.'])
 })
 
+test.each([
+  ['has ended', [], ['warning', 'resolved']],
+  ['lasts', undefined, ['critical']],
+])('blindness that %s when the receiver can be reached again', async (_name, later, expected) => {
+  const blind = [alert('blind', { ...CRITICAL, clusterId: CONSOLE_ALERTS_ID, code: 'console-blind' })]
+  const { see } = serverOf('slack')
+  network.isDown = true
+  await see(blind)
+  await wait(20_000)
+  await see(later ?? blind)
+  network.isDown = false
+  await wait(60_000)
+  expect(heard()).toEqual(expected)
+})
+
 describe('a disabled receiver', () => {
   test('sends nothing, also after a restart; enabled, it ends its pages and gets what is open', async () => {
     const first = serverOf('webhook')
