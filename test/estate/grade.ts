@@ -81,7 +81,8 @@ function* titleNamesCulprit(facts: Facts): Iterable<string> {
 
 /** Returns the lines that name the cluster, and those that name no cluster under a title that names it. */
 function linesAbout(cluster: Cluster, facts: Facts): string[] {
-  if (facts.diagnoses) {
+  // Nobody is paged about what has ended while the console was closed.
+  if (facts.diagnoses || facts.mode === 'closed') {
     const incidents = toldOf(facts, cluster)
     return [
       ...incidents.filter((each) => each.cluster === cluster).map(({ what }) => what),

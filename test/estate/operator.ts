@@ -5,7 +5,7 @@ import { CLUSTERS, type Cluster, type Estate } from './estate'
 import type { ClusterReport, Incident, Received, Step } from './received'
 
 const LOOK_MS = 4_000
-/** A console needs this long to read the logs of a gap, or to notice a fault that has just begun. */
+/** A console needs this long to notice a fault that has just begun, or to place what it has read of a gap. */
 const SETTLE_MS = 15_000
 const REPAIR_MS_MAX = 100_000
 const BY_HAND = ['start-by-hand', 'rejoin-by-hand']
@@ -42,6 +42,9 @@ export class Operator {
 
   /** Ends once the clusters are whole and no incident is open, or when the time is up. */
   async followSteps(): Promise<void> {
+    const { quorate } = this.#estate
+    for (const { id } of await quorate.call('clusters.list', {}))
+      await quorate.call('incidents.catchUp', { clusterId: id })
     const beganMs = Date.now()
     while (Date.now() - beganMs < REPAIR_MS_MAX) {
       await delay(LOOK_MS)

@@ -122,10 +122,13 @@ test('a member that was down long before its host failed keeps its own incident'
   expect(clusters.incidents().map(affectedClusterIds)).toEqual([['c3'], ['c2', 'c1']])
 })
 
-test.each([400 * 86_400_000, -7_200_000])('a clock that is set by %i ms leaves one incident of the same length', (byMs) => {
-  const clusters = new Neighbours().pass(20, { reachability: 'refused' })
-  vi.setSystemTime(Date.now() + byMs)
-  clusters.evaluator.onClockJump(byMs)
-  const incidents = clusters.pass(20).pass(30, { reachability: 'ok' }).incidents()
-  expect(incidents.map(({ sinceMs, untilMs }) => (untilMs! - sinceMs) / 1_000)).toEqual([expect.closeTo(40, -1)])
-})
+test.each([400 * 86_400_000, -7_200_000])(
+  'a clock that is set by %i ms leaves one incident of the same length',
+  (byMs) => {
+    const clusters = new Neighbours().pass(20, { reachability: 'refused' })
+    vi.setSystemTime(Date.now() + byMs)
+    clusters.evaluator.onClockJump(byMs)
+    const incidents = clusters.pass(20).pass(30, { reachability: 'ok' }).incidents()
+    expect(incidents.map(({ sinceMs, untilMs }) => (untilMs! - sinceMs) / 1_000)).toEqual([expect.closeTo(40, -1)])
+  },
+)

@@ -56,6 +56,8 @@ const loss = v.object({
   sentence,
   /** The missing log holds only the engine's own records, such as heartbeats. */
   isIdle: v.exactOptional(v.boolean()),
+  /** The former primary only fell silent, so it may have acknowledged writes after its last poll. */
+  mayHaveRunOn: flag,
   /** What has become of the former primary. Omitted while it is down. */
   formerPrimary: v.exactOptional(v.picklist(['running', 'rejoined'])),
   /** Set once the former primary has been writable beside the new one: when that was first seen, and a warning. */

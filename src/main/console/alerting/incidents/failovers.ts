@@ -71,8 +71,17 @@ export function polledLoss(failover: Failover, snapshot: IncidentSnapshot): Reco
   const tenure = failover.former?.tenure
   const { verdict } = loss.finding
   const mayLearnFork = Boolean(tenure?.position) && snapshot.derivation.atMs - failover.atMs < LIMITS.forkExpectedMs
-  return (verdict === 'unknown' && mayLearnFork) || (verdict === 'none-known' && !tenure?.failure) ? null : loss
+  if ((verdict === 'unknown' && mayLearnFork) || (verdict === 'none-known' && !tenure?.failure)) return null
+  const poll = snapshot.moment.observations.find(({ nodeId }) => nodeId === failover.former?.leaderId)
+  return poll?.reachability === 'timeout' || poll?.unreachedHost ? { ...loss, mayHaveRunOn: true } : loss
 }
+
+/** True if a finding covers all that the member acknowledged. Of one that may have run on, only its files tell. */
+export const isAccountedFor = (memberId: string, losses: readonly RecordedLoss[]): boolean =>
+  losses.some(
+    ({ finding, mayHaveRunOn, onHost }) =>
+      finding.formerPrimaryId === memberId && (!mayHaveRunOn || onHost?.state === 'none'),
+  )
 
 /** Returns what a standby without a source has replayed of the former timeline, beyond the primary's fork point. */
 export function lossOnStandby(holderId: string, snapshot: IncidentSnapshot): RecordedLoss | null {

@@ -72,13 +72,16 @@ function followsStore(record: IncidentRecord, store: IncidentRecord, estate: Est
 
 /** Returns the hosts whose failure the account may show. A leader that its store has deposed shows none. */
 function struckHostsOf(record: IncidentRecord, { estate, recordsIn }: Surroundings): string[] {
-  const { clusterId, head, isDraft, untilMs, wellSinceMs } = record
+  const { clusterId, head, past, isDraft, untilMs, wellSinceMs } = record
   const stores = recordsIn(estate.storeOf(clusterId)?.clusterId ?? '')
+  // After a gap, the polls may have found only what a failure has left behind, such as a second primary.
+  const loggedIds = ['member', 'effect'].includes(head.family) ? undefined : past?.members?.map(({ nodeId }) => nodeId)
   const hasFailed =
     ['member', 'network'].includes(head.family) ||
+    loggedIds !== undefined ||
     (head.cause === 'stepped-down' && !stores.some((store) => followsStore(record, store, estate)))
   const hosts = estate.residentsOf(clusterId).flatMap(({ nodeId, host }) => {
-    const isNamed = head.nodeIds.includes(nodeId)
+    const isNamed = (loggedIds ?? head.nodeIds).includes(nodeId)
     if (isNamed && !isDraft && (hostCauseOf(record) !== undefined || (hasFailed && isDisturbance(record)))) return host
     // The silence of a whole host confirms a draft, and explains an election that names no member.
     const mayFollow = (isNamed || head.nodeIds.length === 0) && (untilMs ?? wellSinceMs) === null

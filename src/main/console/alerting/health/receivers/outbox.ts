@@ -155,7 +155,7 @@ export class Outbox {
       if (ids.has(entry.id) || entry.resolvedAtMs !== null || this.orphans.has(entry)) continue
       if (this.ports.mergedInto(entry.id) !== null) continue
       entry.resolvedAtMs = this.ports.nowMs()
-      if (wasOwnNetwork(entry)) entry.letter.labels['severity'] = 'warning'
+      if (wasOwnNetwork(entry, this.isDown)) entry.letter.labels['severity'] = 'warning'
     }
     const { isDisabled } = this.ports.policy()
     this.isFull = false
@@ -483,8 +483,8 @@ export class Outbox {
 const hasNews = ({ news = [], told = [] }: Entry): boolean => news.some((each) => !told.includes(each))
 
 /** A console that reached neither its clusters nor this receiver, and now sees them again, was cut off itself. */
-const wasOwnNetwork = ({ letter, heard, attempts }: Entry): boolean =>
-  letter.labels['alertname'] === 'console-blind' && heard === null && attempts > 0
+const wasOwnNetwork = ({ letter, heard }: Entry, isDown: boolean): boolean =>
+  ['console-blind', 'not-observed'].includes(letter.labels['alertname'] ?? '') && heard === null && isDown
 
 const hasLostEnd = ({ resolvedAtMs, heard, lostTo, isEndRetried }: Entry): boolean =>
   resolvedAtMs !== null && heard !== null && lostTo !== undefined && !isEndRetried

@@ -3,7 +3,7 @@ import type { CauseLink } from '#contract/diagnosis'
 import type { LostWrites } from '#contract/incidents'
 import type { JudgedLoss, NamedMember, PendingRepair, WriteImpact } from '#contract/judgement'
 import { causeByKind } from '#core/observe/causes'
-import { hasLostWrites } from '../failovers'
+import { hasLostWrites, isAccountedFor } from '../failovers'
 import type { Account, RecordedLoss } from '../account'
 import { loggedStopOf } from '../write-stops'
 import { Claim, proof, proofsOfLoss, proofsOfRepair } from './claims'
@@ -61,12 +61,16 @@ function lostWritesOf(record: Account): JudgedLoss | null {
       isLowerBound: lost.some(({ unit, isLowerBound }) => isLowerBound || unit !== first.unit),
     }
   if (facts?.hasLostData === true || record.head.cause === 'data-lost') return { verdict: 'lost', ...UNCOUNTED }
-  const isUnproven = facts?.unprovenIds?.some((id) => !losses.some(({ finding }) => finding.formerPrimaryId === id))
-  const other = losses.find(({ finding }) => finding.verdict === 'unknown') ?? (isUnproven ? undefined : losses[0])
-  if (other !== undefined) return judgedLossOf(record, other)
+  const unprovenIds = facts?.unprovenIds?.filter((id) => !isAccountedFor(id, losses)) ?? []
+  const doubted = losses.find(
+    ({ finding }) => finding.verdict === 'unknown' || unprovenIds.includes(finding.formerPrimaryId ?? ''),
+  )
+  if (doubted)
+    return judgedLossOf(record, { ...doubted, isIdle: false, finding: { ...doubted.finding, verdict: 'unknown' } })
+  if (losses[0] && unprovenIds.length === 0) return judgedLossOf(record, losses[0])
   // Errors in a file tell nothing of writes.
   const mayLoseWrites = record.past?.mayLoseWrites ?? record.source === 'files'
-  const isUnknown = isUnproven === true || mayLoseWrites || facts?.downEngine !== undefined
+  const isUnknown = unprovenIds.length > 0 || mayLoseWrites || facts?.downEngine !== undefined
   return isUnknown ? { verdict: 'unknown', ...UNCOUNTED } : null
 }
 

@@ -2,6 +2,7 @@
 import { dataGroupOf, recordOf, termsOf, wasReplaced, type LeadershipHistory } from '#core/leadership'
 import { isDown, type GroupObservation } from '#core/observation'
 import { isLeaderRole } from '#core/observe/group-state'
+import { isAccountedFor } from '../failovers'
 import type { IncidentRecord } from '../incident-record'
 import { INCIDENT_LIMITS } from '../limits'
 import { memberName, type IncidentSnapshot } from '../symptoms'
@@ -53,6 +54,7 @@ export function unprovenIdsOf(
     const isDuring = atMs >= sinceMs - INCIDENT_LIMITS.aftermathMs && involvedIds.includes(memberId)
     return isDuring && verdict !== 'kept' && isExposed(anyGroups, keys.includes(QUORUM_LOST)) ? memberId : []
   })
-  const isCompared = (id: string): boolean => losses.some(({ finding }) => finding.formerPrimaryId === id)
-  return [...new Set([...[...failed, ...lasting, ...replaced].filter((id) => !isCompared(id)), ...restarted])]
+  return [
+    ...new Set([...[...failed, ...lasting, ...replaced].filter((id) => !isAccountedFor(id, losses)), ...restarted]),
+  ]
 }
