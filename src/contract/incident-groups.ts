@@ -1,5 +1,5 @@
 /** An incident that spans clusters is a function of its accounts, and so is any part of it that a reader may see. */
-import { visibleDiagnosis, type Diagnosis } from './diagnosis'
+import { visibleDiagnosis, type CauseLink, type Diagnosis } from './diagnosis'
 import type { Sees } from './define'
 import { groupTitleOf } from './group-titles'
 import {
@@ -17,15 +17,17 @@ const LIMITS = { messagesMax: 64, partsMax: 200, linksMax: 24 } as const
 
 const byTime = (one: { atMs: number }, other: { atMs: number }): number => one.atMs - other.atMs
 
-/** A store's links are also in the chains of its dependents. */
-function combinedDiagnosis(all: readonly Diagnosis[]): Diagnosis {
-  const distinct = <Item>(items: Item[], keyOf: (item: Item) => unknown): Item[] => [
-    ...new Map(items.map((each) => [JSON.stringify(keyOf(each)), each])).values(),
-  ]
+/** A store's links are also in the chains of its dependents, and a silent host is in that of each cluster on it. */
+function combinedDiagnosis(all: readonly Diagnosis[], subject: IncidentSubject): Diagnosis {
+  const distinct = <Item>(items: Item[], keyOf: (item: Item) => unknown): Item[] =>
+    [...Map.groupBy(items, (each) => JSON.stringify(keyOf(each))).values()].flatMap((same) => same.slice(0, 1))
+  const isOneHost = subject.kind === 'host' && !subject.name.includes(', ')
+  const keyOf = ({ clusterId, kind, nodeIds }: CauseLink): unknown =>
+    isOneHost && kind === 'host-silent' ? kind : [clusterId, kind, nodeIds]
   const links = all.flatMap(({ chain }) => chain)
   const unread = all.flatMap((each) => each.unread)
   return {
-    chain: distinct(links, ({ clusterId, kind, nodeIds }) => [clusterId, kind, nodeIds]).slice(0, LIMITS.linksMax),
+    chain: distinct(links, keyOf).slice(0, LIMITS.linksMax),
     unread: distinct(unread, (each) => each),
     savedLines: all.reduce((sum, { savedLines }) => sum + savedLines, 0),
   }
@@ -81,7 +83,7 @@ export function groupedIncident(
     need: accounts.some(({ need }) => need === 'needs-you') ? 'needs-you' : 'watch',
     isSilenced: accounts.every(({ isSilenced }) => isSilenced),
     ...(open.length > 0 && open.every(({ isRecovering }) => isRecovering) && { isRecovering: true }),
-    ...(diagnoses.length > 0 && { diagnosis: combinedDiagnosis(diagnoses) }),
+    ...(diagnoses.length > 0 && { diagnosis: combinedDiagnosis(diagnoses, subject) }),
     what: accounts.flatMap(inCluster).slice(0, LIMITS.messagesMax),
     alertIds: all(({ alertIds }) => alertIds),
     escalationIds: all(({ escalationIds }) => escalationIds),

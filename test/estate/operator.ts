@@ -22,21 +22,21 @@ export class Operator {
     this.#fromMs = fromMs
   }
 
-  incidents(): Promise<Incident[]> {
-    return this.#list('incidents', 'incidents')
+  async incidents(): Promise<Incident[]> {
+    return (await this.#json('incidents', 'incidents')).incidents
   }
 
-  report(): Promise<ClusterReport[]> {
-    return this.#list('clusters', 'report')
+  async report(): Promise<ClusterReport[]> {
+    return (await this.#json('clusters', 'report')).clusters
   }
 
   diagnose(): Promise<Received['diagnoses']> {
     const argv = ['diagnose', '--config', '/run/data/quorate.yaml']
     return Promise.all(
-      CLUSTERS.map(async (cluster) => ({
-        cluster,
-        incidents: await this.#list<Incident>('incidents', ...argv, cluster),
-      })),
+      CLUSTERS.map(async (cluster) => {
+        const { incidents, unread } = await this.#json('incidents', ...argv, cluster)
+        return { cluster, incidents, unread }
+      }),
     )
   }
 
@@ -75,10 +75,11 @@ export class Operator {
     return null
   }
 
-  async #list<Item>(key: string, ...argv: readonly string[]): Promise<Item[]> {
+  /** Returns what the command prints, which must have a list under `key`. */
+  async #json(key: string, ...argv: readonly string[]) {
     const since = new Date(this.#fromMs).toISOString()
     const { json, stdout, stderr } = await this.#estate.quorate.cli(...argv, '--since', since)
     if (!Array.isArray(json[key])) throw new Error(`quorate ${argv.join(' ')} printed no ${key}: ${stdout}${stderr}`)
-    return json[key]
+    return json
   }
 }

@@ -35,6 +35,7 @@ const QUICK = [
 ]
 /** Each engine that has tapes of faults, and each kind of fault that operators often meet. */
 const COMMON = [
+  'estate.leaders-lose-power',
   'etcd.kill',
   'etcd.partition',
   'mariadb.full-disk',
