@@ -147,7 +147,8 @@ function* reportCountsOnce({ culprit, experiences, report, mode }: Facts): Itera
     const downMs = (availability?.downMs ?? 0) + (availability?.partialMs ?? 0)
     if (mode === 'watching' && !isNear(downMs, outage.atMostMs))
       yield `${cluster} was down for ${seconds(outage.atMostMs)}, and ${seconds(downMs)} are counted`
-    if (lost && lostWrites.length === 0) yield `the loss of ${cluster} is not listed`
+    const isInDoubt = accountsOf(incidents, cluster).some(({ loss }) => loss?.verdict === 'unknown')
+    if (lost && lostWrites.length === 0 && !isInDoubt) yield `the loss of ${cluster} is not listed`
     if (new Set(lostWrites.map(({ sentence }) => sentence)).size < lostWrites.length)
       yield `a loss of ${cluster} is listed twice`
   }

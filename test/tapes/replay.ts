@@ -73,7 +73,7 @@ async function play(tape: Tape, mode: Mode, home: string, showsActivity: boolean
   for (const { fromMs, toMs, awaitsIncident } of spans) {
     await sleep(fromMs + overrunMs - Date.now())
     transcript.add(fromMs + overrunMs, 'console', 'opens')
-    const running = await openConsole(setup, home, (text) => errors.push(text))
+    const running = await openConsole(setup, home, (text) => isBlindness(text) || errors.push(text))
     let endMs = toMs
     while (Date.now() < endMs) {
       await sleep(Math.min(stepMs, endMs - Date.now(), verdict ? Infinity : verdictMs - Date.now()))
@@ -119,3 +119,7 @@ export async function replay(tape: Tape, mode: Mode, showsActivity = false): Pro
     rmSync(home, { recursive: true, force: true })
   }
 }
+
+/** A console logs its critical notices as errors, and this one is due if all hosts fail. */
+const isBlindness = (text: string): boolean =>
+  text === formatInEnglish({ key: 'notice.console-blind', parameters: { count: 3 } })

@@ -13,6 +13,7 @@ const WORDS = {
   incidents: t`Incidents`,
   clientErrors: t`Client errors (not counted as downtime)`,
   lostWrites: t`Lost writes`,
+  lossUnknown: t`Unknown`,
   operations: t`Operations`,
   findings: t`Open findings`,
   method: t`Time during which a cluster was unobserved, stopped on purpose or read-only by design counts as neither up nor down.`,

@@ -112,12 +112,14 @@ export function sectionsOf(
       ]),
     ],
   }
+  const isInDoubt = cluster.incidents.some(({ judgement }) => judgement.lostWrites?.verdict === 'unknown')
+  const noLoss = isInDoubt ? words.lossUnknown : words.noneKnown
   return (Object.keys(parts) as ReportPart[]).flatMap((part) => {
     const failure = cluster.unread[part]
     const empty = failure
       ? `${words.unread} ${inLanguage(textOf(failure, 'message'), language)}`
       : part === 'lostWrites'
-        ? words.noneKnown
+        ? noLoss
         : words.none
     const section = { title: words[part], rows: parts[part].length > 0 ? parts[part] : [[empty]] }
     return part === 'incidents' && ofClients.length > 0

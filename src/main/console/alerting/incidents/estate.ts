@@ -54,14 +54,23 @@ export class Estate {
 
   /** True if nothing on the host responds. Timeouts differ by engine, so a member may not have failed yet. */
   isSilent(host: string): boolean {
-    const nodes = this.residentsOn(host).map(({ clusterId, nodeId }) =>
-      this.#clusters.get(clusterId)?.nodes.find(({ id }) => id === nodeId),
-    )
+    const nodes = this.#nodesOn(host)
     const hangs = (node?: TopologyNode): boolean =>
       node?.reachability === 'timeout' || node?.unreachableHost !== undefined
     return (
       nodes.some(hangs) &&
       nodes.every((node) => hangs(node) || (node?.heardAtMs ?? 0) < this.#atMs - INCIDENT_LIMITS.needMs)
+    )
+  }
+
+  /** A host that refuses a connection is up. */
+  responds(host: string): boolean {
+    return this.#nodesOn(host).some((node) => node?.reachability === 'ok' || node?.reachability === 'refused')
+  }
+
+  #nodesOn(host: string): (TopologyNode | undefined)[] {
+    return this.residentsOn(host).map(({ clusterId, nodeId }) =>
+      this.#clusters.get(clusterId)?.nodes.find(({ id }) => id === nodeId),
     )
   }
 

@@ -130,8 +130,10 @@ export function subjectOf(
     new Set(some.map(({ clusterId }) => clusterId)).size > 1 ? host : [],
   )
   const hosts = [...new Set([...shared, ...(last?.kind === 'host' ? last.name.split(', ') : [])])].sort()
-  if (hosts.length > 0)
-    return { kind: 'host', name: hosts.join(', '), isSilent: hosts.every((host) => estate.isSilent(host)) }
+  // Only a response ends a silence. A poll may also fail in another way, or not have been made yet.
+  const wasSilent = last?.kind === 'host' && last.isSilent
+  const isSilent = hosts.every((host) => estate.isSilent(host) || (wasSilent && !estate.responds(host)))
+  if (hosts.length > 0) return { kind: 'host', name: hosts.join(', '), isSilent }
   const store = records.find((each) => records.some((other) => followsStore(other, each, estate)))
   return store ? { kind: 'cluster', clusterId: store.clusterId } : last
 }
