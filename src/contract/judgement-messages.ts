@@ -160,7 +160,7 @@ export const JUDGEMENT_MESSAGES = {
   'title.group.stopped': t`writes stopped in {names}`,
   'title.group.lost': t`{names} lost writes`,
   'title.group.failed-over': t`{names} failed over`,
-  'title.group.interrupted': t`writes were interrupted in {names}`,
+  'title.group.interrupted': t`outage in {names}`,
   'title.group.count': t`{count} cluster | {count} clusters`,
   'title.host.cpu': t`CPU saturated on {name}`,
   'title.host.memory': t`Memory low on {name}`,
