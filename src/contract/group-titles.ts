@@ -1,4 +1,4 @@
-/** The title of an incident that spans clusters: what failed, and what that did to the clusters that applications use. */
+/** The title of an incident that spans clusters: what failed, and its impact on the applications' clusters. */
 import { listed, listedNames, type Text } from '#core/base'
 import { messageText, type LocalizedMessage } from '#core/observe'
 import type { IncidentAccount, IncidentSubject } from './incidents'

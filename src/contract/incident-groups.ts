@@ -19,8 +19,10 @@ const byTime = (one: { atMs: number }, other: { atMs: number }): number => one.a
 
 /** A store's links are also in the chains of its dependents, and a silent host is in that of each cluster on it. */
 function combinedDiagnosis(all: readonly Diagnosis[], subject: IncidentSubject): Diagnosis {
-  const distinct = <Item>(items: Item[], keyOf: (item: Item) => unknown): Item[] =>
-    [...Map.groupBy(items, (each) => JSON.stringify(keyOf(each))).values()].flatMap((same) => same.slice(0, 1))
+  const distinct = <Item>(items: Item[], keyOf: (item: Item) => unknown): Item[] => {
+    const keys = items.map((each) => JSON.stringify(keyOf(each)))
+    return items.filter((_, at) => keys.indexOf(keys[at] ?? '') === at)
+  }
   const isOneHost = subject.kind === 'host' && !subject.name.includes(', ')
   const keyOf = ({ clusterId, kind, nodeIds }: CauseLink): unknown =>
     isOneHost && kind === 'host-silent' ? kind : [clusterId, kind, nodeIds]

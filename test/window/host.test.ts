@@ -53,10 +53,10 @@ it.each([
   expect(textsOf('[data-field=to-repair] li')).toEqual(['db1 (orders) is down', 'db1 (local) is down'])
 })
 
-it('a row has the present state of its cluster, and a cause names its cluster', async () => {
+it('a row has the present state of its cluster, and the host is the cause once', async () => {
   const { textsOf } = await open('/clusters/orders/incidents/local-0-1', 'article', HOST_INCIDENT, 'fleet')
   await vi.waitFor(() => expect(textsOf('tbody tr')[2]).toMatch(/Writes go on.*\d failures?$/s), { timeout: 20_000 })
-  expect(textsOf('.link .cluster')).toEqual(['orders', 'sessions', 'local'])
+  expect(textsOf('.link .cluster')).toEqual(['orders'])
 })
 
 it('a row opens the account of its cluster, with the bounds of its outage', async () => {

@@ -53,7 +53,7 @@ export class Groups {
     return [...incidents.values()]
   }
 
-  /** Joins the record with those that the same failure explains, and revises their subject. Returns what has changed. */
+  /** Joins the record with those of the same failure, and revises their subject. Returns what has changed. */
   join(record: IncidentRecord): IncidentRecord[] {
     const { estate } = this
     const around = { estate, recordsIn: this.#ports.recordsIn }
