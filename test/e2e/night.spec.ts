@@ -81,9 +81,15 @@ test('the leader is killed at night: one notification, one card, the moment and 
   await lookAt(page, 'card-en')
   await card.getByRole('button', { name: 'Report…' }).press('Tab')
   await expect(card.getByRole('button', { name: 'Save recording…' })).toBeFocused()
-  await page.keyboard.press('Tab')
-  await expect(card.getByRole('button', { name: 'Open the Lab' })).toBeFocused()
-  for (const key of ['Shift+Tab', 'Shift+Tab', 'Enter']) await page.keyboard.press(key)
+  // An outage's figure is a stop too, unless it is its own only bound.
+  for (const next of [
+    ...(await card.getByTitle('Show the bounds').all()),
+    card.getByRole('button', { name: 'Open the Lab' }),
+  ]) {
+    await page.keyboard.press('Tab')
+    await expect(next).toBeFocused()
+  }
+  await card.getByRole('button', { name: 'Report…' }).press('Enter')
   await page.getByRole('menuitem', { name: 'Copy the report' }).press('Enter')
   await expect
     .poll(copied)

@@ -70,3 +70,10 @@ test('the logs date the primary’s end, and replace what the polls gave', () =>
 test('no end is claimed of a primary that may have run throughout', () => {
   expect(timelineOf(recordOf({ n1: { ...n1, after: poll('n1', END, 'standby') } }))).toEqual([[END, 'n2 took over.']])
 })
+
+test('an exit that the host has recorded is the cause', () => {
+  const [episode] = findEpisodes(evidenceOf({ n1, n2 }))
+  const exited = { ...episode!, exit: 'SIGKILL', diagnosis: { chain: [], unread: [], savedLines: 0 } }
+  const { cause } = toIncidentCard(recordOfEpisode(exited, { ...exited.period, reason: 'closed' }, false)).judgement
+  expect(cause).toMatchObject({ kind: 'ended', sentence: { parameters: { reason: 'SIGKILL' } } })
+})

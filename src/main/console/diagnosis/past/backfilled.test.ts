@@ -2,8 +2,6 @@ import { expect, test } from 'vitest'
 import { EMPTY_HISTORY, withEvidence } from '#core/leadership'
 import type { NodeObservation } from '#core/observation'
 import { expectedMembers, momentOf, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
-import { judge } from '../../alerting/incidents/judge'
-import { accountOfEpisode } from '../../alerting/incidents/reconstruction'
 import { findBackfilledEpisodes } from './backfilled'
 
 const IDS = ['n1', 'n2', 'n3']
@@ -85,7 +83,6 @@ test.each([12, 50])('a leader that is cut off until second %i has been replaced 
 
 test('a failover has the exit that the host recorded, and the bounds of its polls', () => {
   const [episode] = episodesIn({ elections: [[11, 'n2']], down: { n1: [10, 13] } })
-  const { cause, writes } = judge(accountOfEpisode(episode!, 'gap', { fromMs: at(0), toMs: at(60), reason: 'closed' }))
-  expect(cause).toMatchObject({ kind: 'ended' })
-  expect(writes.downtime?.atMostMs).toBeLessThanOrEqual(2_000)
+  expect(episode?.exit).toBeTruthy()
+  expect(episode!.bounds!.beforeMs - episode!.bounds!.afterMs).toBeLessThanOrEqual(2_000)
 })
