@@ -122,4 +122,4 @@ export async function replay(tape: Tape, mode: Mode, showsActivity = false): Pro
 
 /** A console logs its critical notices as errors, and this one is due if all hosts fail. */
 const isBlindness = (text: string): boolean =>
-  text === formatInEnglish({ key: 'notice.console-blind', parameters: { count: 3 } })
+  text === formatInEnglish({ key: 'notice.console-blind', parameters: { count: Number(/\d+/.exec(text)?.[0] ?? 0) } })
