@@ -79,8 +79,11 @@ export interface RejoinPart<Control> extends RepairPart<Control> {
 
 /** Facts are stored with the plan, and `plan` is pure, as for a verb. An OperationError of `inspect` refuses. */
 export interface RepairHook<Control, RejoinFacts = unknown, StartFacts = unknown> {
-  /** Only reads. Asked after a failover until it resolves; if it throws, the count is unknown. */
-  findLostWrites?(context: Context<Control>, repair: Rejoin): Promise<FoundWrites>
+  /**
+   * Only reads. Asked after a failover until it resolves; if it throws, the count is unknown. `forkedAt` is the label of
+   * that failover's fork point.
+   */
+  findLostWrites?(context: Context<Control>, repair: Rejoin, forkedAt?: string): Promise<FoundWrites>
   /** Only reads: the member's files, or the saved copy. The member may lead again by now. */
   listLostCommits?(context: Context<Control>, repair: Rejoin, writes: FoundWrites): Promise<LostCommit[]>
   /** Asked for a member that is down. It adds to the conditions and `afterStart` of the engine's restart hook. */

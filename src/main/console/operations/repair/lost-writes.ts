@@ -32,6 +32,7 @@ interface Subject {
   readonly memberId: string
   readonly incidentId: string
   isOver: boolean
+  forkedAt: string | undefined
 }
 
 export class LostWritesCounter {
@@ -49,12 +50,13 @@ export class LostWritesCounter {
   onIncident(incident: Incident): void {
     const { id: incidentId, clusterId, sinceMs, lostWrites = [] } = incident
     const isOver = (incident.untilMs ?? incident.recoveredAtMs) !== undefined
-    for (const { formerPrimaryId: memberId, onHost } of lostWrites) {
+    for (const { formerPrimaryId: memberId, onHost, fork } of lostWrites) {
       if (memberId === null) continue
       const known = this.#subjects.get(`${clusterId} ${memberId}`)
-      if (known?.incidentId === incidentId) known.isOver = isOver
+      const latest = { isOver, forkedAt: fork?.position }
+      if (known?.incidentId === incidentId) Object.assign(known, latest)
       else if (sinceMs >= (known?.sinceMs ?? 0)) {
-        const subject = { clusterId, memberId, incidentId, isOver, sinceMs }
+        const subject = { clusterId, memberId, incidentId, sinceMs, ...latest }
         this.#subjects.set(`${clusterId} ${memberId}`, subject)
         if (onHost?.state !== 'saved')
           this.#watch(subject).catch((error: unknown) =>
@@ -98,7 +100,7 @@ export class LostWritesCounter {
         // An engine erases them soon after it has started, which its state need not show.
         ;[seen, tries] = [state, state === seen ? tries + 1 : 0]
         const writes = await readFormerPrimary(this.#ports, cluster, { memberId, signal }, (...about) =>
-          cluster.repairHook?.findLostWrites?.(...about),
+          cluster.repairHook?.findLostWrites?.(...about, subject.forkedAt),
         )
         if (signal.aborted) return
         if (writes !== null) this.#note(subject, writes)

@@ -44,7 +44,9 @@ export function unprovenIdsOf(
   const lasting = (facts?.unprovenIds ?? []).filter((id) => {
     const poll = moment.observations.find(({ nodeId }) => nodeId === id)
     const group = dataGroupOf(poll)
-    const leadsAgain = group !== undefined && isLeaderRole(group) && !recordOf(members, id).baseline
+    // A replaced primary may come back in its former role.
+    const isReplaced = losses.some(({ finding }) => finding.formerPrimaryId === id)
+    const leadsAgain = group !== undefined && isLeaderRole(group) && !recordOf(members, id).baseline && !isReplaced
     return !leadsAgain && isExposed(reportOf(id)?.groups ?? anyGroups)
   })
   const replaced = moment.expected.flatMap(({ id }) =>

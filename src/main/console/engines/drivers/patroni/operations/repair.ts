@@ -299,9 +299,9 @@ function plan(repair: Rejoin, facts: Facts): RejoinPart<PatroniControl> | Refusa
 }
 
 export const repairHook: RepairHook<PatroniControl, Facts, Rescue> = {
-  async findLostWrites(context, repair) {
+  async findLostWrites(context, repair, forkedAt) {
     const { identity, history } = await locate(context, repair)
-    return findLostWal(context, targetOf(repair, identity), history)
+    return findLostWal(context, targetOf(repair, identity), history, forkedAt)
   },
   async listLostCommits(context, repair, writes) {
     const { identity, history } = await locate(context, repair)

@@ -26,9 +26,10 @@ export const locate: Locator<PostgresControl> = async (context, repair) =>
   targetOf(repair, (await identify(context, repair)).identity)
 
 export const repairHook: RepairHook<PostgresControl, Facts, boolean> = {
-  async findLostWrites(context, repair) {
+  async findLostWrites(context, repair, forkedAt) {
     const { leader, identity } = await identify(context, repair)
-    return findLostWal(context, targetOf(repair, identity), await findHistory(context, repair, identity, leader))
+    const history = await findHistory(context, repair, identity, leader)
+    return findLostWal(context, targetOf(repair, identity), history, forkedAt)
   },
   async listLostCommits(context, repair, writes) {
     const { leader, identity } = await identify(context, repair)

@@ -156,14 +156,24 @@ ${BigInt(disk.checkpoint) < BigInt(fork.at) ? `echo redo=${formatLsn(disk.redo)}
   }
 }
 
-/** For a member that has not diverged, it looks for a saved copy, and for the label that a rewind or a copy leaves. */
-export async function findLostWal(context: Shell, target: Target, leader: History): Promise<FoundWrites> {
-  const [examined, last] = [await examine(context, target, leader), leader.switches.at(-1)]
-  if (examined?.hasDiverged || last === undefined) return examined?.lost ?? NONE
+/**
+ * For a member that has not diverged, it looks for a saved copy, and for the label that a rewind or a copy leaves.
+ * `forkedAt` is where its successor's timeline began. The leader may have begun further ones since.
+ */
+export async function findLostWal(
+  context: Shell,
+  target: Target,
+  leader: History,
+  forkedAt: string | undefined,
+): Promise<FoundWrites> {
+  const examined = await examine(context, target, leader)
+  const known = leader.switches.find(({ at }) => formatLsn(at) === forkedAt)
+  const fork = known ?? leader.switches.at(-1)
+  if (examined?.hasDiverged || fork === undefined) return examined?.lost ?? NONE
   const output = await readHost(
     context,
     target,
-    `copy=$(grep -lxF '${last.timeline} ${formatLsn(last.at)}' "$home"/*/lost-writes/fork | head -n 1)
+    `copy=$(grep -lxF '${fork.timeline} ${formatLsn(fork.at)}' "$home"/*/lost-writes/fork | head -n 1)
 [ -z "$copy" ] || { echo "copy=\${copy%/*}"; ${SUMMARIZE} <"\${copy%/*}/commits.txt"; }
 [ "$(setting archive_mode)" = off ] || ! { setting archive_command; setting archive_library | sed 's/^./%p/'; } | grep -q %p || echo archives=yes
 cat "$dir/backup_label" || cat "$dir/backup_label.old" || :`,
@@ -172,11 +182,12 @@ cat "$dir/backup_label" || cat "$dir/backup_label.old" || :`,
   const saved = copy === undefined ? null : parseCommits(output, copy)
   if (saved) return saved.state === 'none' ? saved : { ...saved, state: 'saved' }
   const labelled = parseInt(/^START WAL LOCATION.*file (\w{8})/m.exec(output)?.[1] ?? '0', 16)
-  if (examined !== null && labelled < (output.includes('METHOD: pg_rewind') ? last.timeline : leader.timeline))
-    return NONE
+  // A rewind's label names the timeline that the member has left, and a copy's the one that it has joined.
+  const isOlder = output.includes('METHOD: pg_rewind') ? labelled < (known?.timeline ?? 0) : labelled <= fork.timeline
+  if (examined !== null && isOlder) return NONE
   const erased = { ...NONE, count: null }
   return archives && examined
-    ? { ...erased, state: 'archived', path: hex(last.timeline) + segmentOf(last.at, examined.segmentBytes) }
+    ? { ...erased, state: 'archived', path: hex(fork.timeline) + segmentOf(fork.at, examined.segmentBytes) }
     : { ...erased, state: 'gone' }
 }
 
