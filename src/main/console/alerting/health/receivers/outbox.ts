@@ -25,7 +25,11 @@ export const OUTBOX_LIMITS = {
   entriesMax: 1_000,
   /** Per letter. */
   keysMax: 50,
+  /** Once its own network is back, a console reaches its clusters again within this time. */
+  reconnectMs: 20_000,
 } as const
+
+const BLINDNESS = ['console-blind', 'not-observed']
 
 const QUEUE_FULL = notDelivered(
   t`The receiver’s queue is full (${OUTBOX_LIMITS.entriesMax} open alerts), so further alerts are waiting.`,
@@ -101,6 +105,8 @@ export class Outbox {
   private restarts = 0
   private isFull = false
   private failedAtMs = 0
+  /** When a delivery last ended a time in which nobody was reached. */
+  private reconnectedAtMs = -Infinity
   /** These times are monotonic. */
   private recentSendsAtMs: number[] = []
   private probing = { count: 0, dueAtMs: performance.now() + OUTBOX_LIMITS.probeSoonMs }
@@ -155,7 +161,7 @@ export class Outbox {
       if (ids.has(entry.id) || entry.resolvedAtMs !== null || this.orphans.has(entry)) continue
       if (this.ports.mergedInto(entry.id) !== null) continue
       entry.resolvedAtMs = this.ports.nowMs()
-      if (wasOwnNetwork(entry, this.isDown)) entry.letter.labels['severity'] = 'warning'
+      entry.letter.labels['severity'] = this.severityOf(entry)
     }
     const { isDisabled } = this.ports.policy()
     this.isFull = false
@@ -284,13 +290,21 @@ export class Outbox {
       else letter.labels['severity'] = heard
   }
 
-  private needsFiringMessage({ isQuiet, heard, letter, resolvedAtMs, cause, hasSent, updateAtMs }: Entry): boolean {
+  /** A console that has reached neither its clusters nor this receiver may have been cut off itself. Its polls tell. */
+  private severityOf({ letter, heard }: Entry): Severity {
+    const wasCutOff = this.isDown || Math.abs(this.ports.nowMs() - this.reconnectedAtMs) < OUTBOX_LIMITS.reconnectMs
+    const isInDoubt = wasCutOff && heard !== 'critical' && BLINDNESS.includes(letter.labels['alertname'] ?? '')
+    return isInDoubt && severityOf(letter) === 'critical' ? 'warning' : severityOf(letter)
+  }
+
+  private needsFiringMessage(entry: Entry): boolean {
+    const { isQuiet, heard, resolvedAtMs, cause, hasSent, updateAtMs } = entry
     // No alert waits for its cause, which follows in a message of its own, unless an update is about to tell it.
     const hasNewCause = cause !== undefined && !this.toldCauses.includes(cause) && hasSent === true
     const hasUpdate =
       updateAtMs === undefined ? hasNewCause : Math.abs(updateAtMs - UPDATE_MS - this.ports.nowMs()) >= UPDATE_MS
     if (!isQuiet && resolvedAtMs === null && heard !== null && hasUpdate) return true
-    const severity = severityOf(letter)
+    const severity = this.severityOf(entry)
     if (isQuiet || heard === severity) return false
     return heard === null || severity === 'critical' || this.ports.policy().sendsEscalation
   }
@@ -348,12 +362,11 @@ export class Outbox {
   }
 
   private async send(entry: Entry): Promise<Delivery> {
-    const [resolvedAtMs, severity] = [
-      this.needsFiringMessage(entry) ? null : entry.resolvedAtMs,
-      severityOf(entry.letter),
-    ]
+    const resolvedAtMs = this.needsFiringMessage(entry) ? null : entry.resolvedAtMs
+    const severity = this.severityOf(entry)
     const { restarts } = this
     const outgoing = { ...entry, letter: structuredClone(entry.letter), resolvedAtMs }
+    outgoing.letter.labels['severity'] = severity
     const failure = await this.attempt([outgoing])
     // A failure under the former settings neither counts nor delays the next attempt.
     if (failure !== null && restarts !== this.restarts) return null
@@ -444,7 +457,10 @@ export class Outbox {
     const atMs = this.ports.nowMs()
     this.recentSendsAtMs.push(performance.now())
     this.counts[failure === null ? 'delivered' : 'failed'] += 1
-    if (failure === null && this.isDown) this.retryLostEnds()
+    if (failure === null && this.isDown) {
+      this.reconnectedAtMs = atMs
+      this.retryLostEnds()
+    }
     if (failure === null || outgoing[0]?.to === undefined) this.isDown = failure !== null && !failure.missed
     this.consecutiveFailures = !this.isDown || failure?.isRefusal ? 0 : this.consecutiveFailures + 1
     this.failure = failure && { ...failure, atMs, retryAtMs: this.failure?.retryAtMs ?? null }
@@ -481,10 +497,6 @@ export class Outbox {
 }
 
 const hasNews = ({ news = [], told = [] }: Entry): boolean => news.some((each) => !told.includes(each))
-
-/** A console that reached neither its clusters nor this receiver, and now sees them again, was cut off itself. */
-const wasOwnNetwork = ({ letter, heard }: Entry, isDown: boolean): boolean =>
-  ['console-blind', 'not-observed'].includes(letter.labels['alertname'] ?? '') && heard === null && isDown
 
 const hasLostEnd = ({ resolvedAtMs, heard, lostTo, isEndRetried }: Entry): boolean =>
   resolvedAtMs !== null && heard !== null && lostTo !== undefined && !isEndRetried

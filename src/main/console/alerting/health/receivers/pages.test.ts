@@ -72,16 +72,18 @@ test.each(['slack', 'webhook'] as const)('%s: the cause follows the page, in one
 })
 
 test.each([
-  ['has ended', [], ['warning', 'resolved']],
-  ['lasts', undefined, ['critical']],
-])('blindness that %s when the receiver can be reached again', async (_name, later, expected) => {
+  ['has ended', 0, ['warning', 'resolved']],
+  ['ends just after that', 20_000, ['warning', 'resolved']],
+  ['lasts', 120_000, ['warning', 'critical', 'resolved']],
+])('blindness that %s when the receiver can be reached again', async (_name, lastsMs, expected) => {
   const blind = [alert('blind', { ...CRITICAL, clusterId: CONSOLE_ALERTS_ID, code: 'console-blind' })]
   const { see } = serverOf('slack')
   network.isDown = true
   await see(blind)
   await wait(20_000)
-  await see(later ?? blind)
   network.isDown = false
+  await wait(lastsMs)
+  await see([])
   await wait(60_000)
   expect(heard()).toEqual(expected)
 })
