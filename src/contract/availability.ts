@@ -25,9 +25,13 @@ export interface Availability extends Span, Readonly<Record<`${WriteState}Ms`, n
 /** More than the longest retention. */
 export const DAYS_MAX = 750
 
-/** The errors that a working cluster gives to clients are not its downtime. */
-export function writeStateOf(shown: Status & Pick<ClusterDerivation, 'ownWrites'>): WriteState {
+/** The advice on a second primary that has been replaced, or is a copy. The cluster's own primary is beyond doubt. */
+const STRAY_PRIMARY = ['advice.stop-old-primary', 'advice.keep-named-primary', 'advice.isolate-copy']
+
+/** The errors that a working cluster gives to clients are not its downtime, and nor is a stray primary. */
+export function writeStateOf(shown: Status & Pick<ClusterDerivation, 'ownWrites' | 'issues'>): WriteState {
   const status = { ...shown, writes: shown.ownWrites ?? shown.writes }
+  if (status.writes === 'accepted' && shown.issues.some(({ advice }) => STRAY_PRIMARY.includes(advice))) return 'up'
   const condition = conditionOf(status)
   if (condition === 'down') return 'down'
   if (condition === 'partly-down') return 'partial'

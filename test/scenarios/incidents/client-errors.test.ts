@@ -45,3 +45,12 @@ test('the errors of clients are no downtime of the cluster', () => {
   )
   expect([derivation.writes, writeStateOf(derivation)]).toEqual(['partial', 'up'])
 })
+
+test.each([
+  [6, 'up'],
+  [7, 'down'],
+])('beside a primary of epoch 7, one of epoch %i leaves the cluster %s', (term, state) => {
+  const primary = (id, term) => responding(id, { rule: 'primary', role: 'primary', leader: id, term })
+  const standby = responding('n3', { rule: 'primary', role: 'standby', leader: 'n2' })
+  expect(writeStateOf(derive(momentOf([primary('n1', term), primary('n2', 7), standby]), NOW))).toBe(state)
+})
