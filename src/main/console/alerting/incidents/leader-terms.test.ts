@@ -102,6 +102,19 @@ test('a failover is recorded even if a gap in observation interrupts it', () => 
   expect(tracker.incidents.map(({ record }) => record.failover)).toEqual([{ from: 'n1', to: 'n2' }])
 })
 
+test('a primary that hangs, and then refuses connections, has been gone since it last responded', () => {
+  const [terms, snapshotOf] = [new LeaderTermTracker(), createSnapshots()]
+  const [primary, ...standbys] = allIn(epoch(1n))
+  for (let second = -1; second <= 20; second++) {
+    const atMs = NOW + second * 1_000
+    const poll = second <= 0 ? primary : unreachable('n1', second < 20 ? 'timeout' : 'refused')
+    const polls = [poll, ...standbys].map((each) => ({ ...each, atMs, source: { endpoint: '', path: 'direct' } }))
+    const moment = { ...momentOf(polls), atMs, peerStatus: { n1: 'up' } }
+    terms.step({ ...snapshotOf({ moment, derivation: derive(moment, atMs) }), pollIntervalMs: 1_000 }, false)
+  }
+  expect(terms.leaderlessPeriod).toMatchObject({ sinceMs: NOW + 20_000, missedSinceMs: NOW + 1_000 })
+})
+
 const firing = ({ key, code, severity, nodeId, sentence, cause, advice }: HealthIssue): AlertState =>
   ({
     id: key,

@@ -94,6 +94,7 @@ export class LeaderTermTracker {
   private unknownSinceMs: number | null = null
   /** When the leader of `last` last responded; null if it has not, or has since failed without hanging. */
   private respondedAtMs: number | null = null
+  private isHung = false
 
   /** Discards the state, because events during a gap in observation are unknown. */
   reset(): void {
@@ -187,16 +188,17 @@ export class LeaderTermTracker {
 
   /**
    * Most engines do not report their last contact with the leader. Returns the time of the first poll that it has left
-   * unanswered, or else the present.
+   * unanswered, or else the present. That also dates a failure which shows only as the hang ends, such as a reboot.
    */
   private hungSinceMs({ moment, derivation: { atMs }, pollIntervalMs = Infinity }: IncidentSnapshot): number {
     const observation = moment.observations.find(({ nodeId }) => nodeId === this.last?.leaderId)
+    const { isHung: wasHung, respondedAtMs: earlierMs } = this
+    this.isHung = observation?.reachability === 'timeout'
     if (observation?.reachability !== 'timeout')
       this.respondedAtMs = observation?.reachability === 'ok' ? currentUntilMs(observation) : null
     // If nobody responds, the console may be the one that is cut off.
-    else if (observation.isUntimed || !moment.observations.some(({ reachability }) => reachability === 'ok'))
-      this.respondedAtMs = null
-    const dueAtMs = (this.respondedAtMs ?? atMs) + pollIntervalMs
+    else if (!moment.observations.some(({ reachability }) => reachability === 'ok')) this.respondedAtMs = null
+    const dueAtMs = ((wasHung && !this.isHung ? earlierMs : this.respondedAtMs) ?? atMs) + pollIntervalMs
     return atMs - dueAtMs < INCIDENT_LIMITS.hangMs ? Math.min(atMs, dueAtMs) : atMs
   }
 

@@ -74,9 +74,11 @@ export function downtimeOf(stops: Stops): DurationBounds | null {
   return { atLeastMs, atMostMs: Math.max(atLeastMs, Math.ceil(lengthOf(bounded.map(({ period }) => period)))) }
 }
 
-/** Returns the likeliest length of the stops, within their bounds. */
-export const estimateOf = (incident: HasStops, downtime: DurationBounds | null): number =>
-  downtime === null ? 0 : Math.min(Math.max(estimatedMsOf(incident), downtime.atLeastMs), downtime.atMostMs)
+/** Returns the likeliest length of the stops, within their bounds. Beside a whole stop, partial ones do not count. */
+export function estimateOf({ stops }: HasStops, downtime: DurationBounds | null): number {
+  const estimateMs = estimatedMsOf({ stops: stops.filter(({ isPartial }) => !isPartial) }) || estimatedMsOf({ stops })
+  return downtime === null ? 0 : Math.min(Math.max(estimateMs, downtime.atLeastMs), downtime.atMostMs)
+}
 
 /** Beyond the limit, the two oldest polled stops become one, whose bounds contain both. */
 export function withStop(stops: Stops, added: WriteStop): WriteStop[] {

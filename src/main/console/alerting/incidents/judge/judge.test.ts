@@ -78,8 +78,8 @@ test.each([
   ],
   [
     'critical',
-    'Failover from pg2 to pg1: down for up to 41 s',
-    recordOf({ ...failedOver(), losses: [], stops: [vacancy(30_000, 40_200)] }),
+    'Failover from pg2 to pg1: down for up to 51 s',
+    recordOf({ ...failedOver(), losses: [], stops: [vacancy(30_000, 50_200)] }),
   ],
   [
     'warning',

@@ -15,8 +15,8 @@ import {
 } from '../write-stops'
 import { Claim, proof, proofOfHead } from './claims'
 
-/** An estimate stands for its upper bound if that exceeds it by no more than one of these. */
-const TOLERANCE = { ms: 2_000, share: 0.1 } as const
+/** An estimate stands unless its upper bound exceeds it by both. The spacing of polls alone adds seconds to a bound. */
+const TOLERANCE = { ms: 5_000, share: 0.5 } as const
 
 /** Returns the stop that the logs show, unless it is a mere fault that the polls have not found to stop writes. */
 function loggedStopIn(account: Account): WriteStop | undefined {
@@ -72,8 +72,8 @@ function writesOf(account: Account, chain: readonly CauseLink[]): WriteImpact {
   const isReading = facts?.isCatchingUp === true && facts.members.some(({ isUnobserved }) => !isUnobserved)
   const downtime = downtimeOf(counted)
   const aboutMs = estimateOf(account, downtime)
-  const hasFigure =
-    aboutMs > 0 && downtime && downtime.atMostMs - aboutMs <= Math.max(TOLERANCE.ms, TOLERANCE.share * aboutMs)
+  const toleranceMs = Math.max(TOLERANCE.ms, TOLERANCE.share * aboutMs)
+  const hasFigure = aboutMs > 0 && downtime && downtime.atMostMs - aboutMs <= toleranceMs
   return {
     state,
     isPartial: others.length > 0 ? others.every(({ isPartial }) => isPartial) : stoppedGroups !== undefined,
