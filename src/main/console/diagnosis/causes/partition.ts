@@ -1,4 +1,5 @@
 /** Finds a partition. A lost peer is no evidence by itself: both sides must have been running. Pure. */
+import { runsOf } from '../runs'
 import { TIMING, type Capture } from './capture'
 import { between, cause, observed, type Finding, type Member, type Proof } from './finding'
 import type { Line } from './lines'
@@ -14,6 +15,12 @@ const loggedUnseen = ({ downtime, lines }: Member): Line | undefined =>
     : between(lines, downtime.downAtMs + TIMING.slackMs, downtime.untilMs - TIMING.togetherMs / 2).find(
         ({ kind }) => kind === 'peer-lost' || kind === 'quorum-lost' || kind === 'store-lost',
       )
+
+/** A host without power drops packets too. Its members then start again, and have logged no end. */
+const hasDiedSince = (member: Member, sinceMs: number): boolean =>
+  runsOf(member).some(
+    ({ end }, at, runs) => end && !(end.line ?? end.request) && (runs[at + 1]?.start?.line.atMs ?? 0) >= sinceMs,
+  )
 
 /** A peer pauses between its attempts to connect, so one reading without a retransmission proves nothing. */
 function isStillCut(member: Member, peers: readonly Member[]): boolean | undefined {
@@ -39,6 +46,7 @@ export function findPartition(members: readonly Member[], capture: Capture): Fin
   })
   const weightOf = ({ nodeId, wasLeader }: Member): number => 2 * Number(wasLeader) + Number(nodeIds.includes(nodeId))
   const running = members
+    .filter((member) => !hasDiedSince(member, sinceMs - TIMING.togetherMs))
     .filter(
       ({ downtime, hostStates, hostSilentAtMs }) =>
         downtime === null ||
