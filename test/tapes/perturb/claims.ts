@@ -13,7 +13,7 @@ const OTHER_ENDINGS = ['stopped', 'exited', 'gone', 'start-failed', 'crash-loop'
 const SETUP_MS_MAX = 600_000
 /** A server may abort on these. */
 const FATAL_CAUSES = ['disk-full', 'corrupt']
-const FAILOVER_TITLES = ['title.failover.from', 'title.failover.to', 'title.switchover']
+const FAILOVER_TITLES = ['title.failover.from', 'title.failover.to', 'title.switchover', 'title.switchover.from']
 
 export interface Known {
   readonly tape: Tape

@@ -45,7 +45,6 @@ const lasts = ({ untilMs, isStillCutOff }: Episode): boolean => untilMs === null
 function continues(record: IncidentRecord, episode: Episode, gap: Gap): boolean {
   const { head, facts, failover, sinceMs, untilMs } = record
   const { nodeIds } = episode.capture
-  const isOver = episode.untilMs !== null
   if (!isPolled(record) || (untilMs ?? Infinity) < gap.toMs - LIMITS.aftermathMs) return false
   if (sinceMs > gap.toMs + (lasts(episode) ? CONFIRMED_MS : LIMITS.togetherMs)) return false
   const hasRestarted = ({ isWipe, isReconstructed, finding }: RecordedLoss): boolean =>
@@ -55,9 +54,12 @@ function continues(record: IncidentRecord, episode: Episode, gap: Gap): boolean 
   const isNamed = head.nodeIds.some((id) => nodeIds.includes(id))
   const states = facts?.members.flatMap(({ nodeId, state }) => (nodeIds.includes(nodeId) && state) || []) ?? []
   const isAboutMember = isNamed && (head.family === 'member' || isUnobserved(head))
-  if (!isOver)
+  if (episode.untilMs === null)
     return isAboutMember || states.length > 0 || (episode.writes === 'stopped' && polledStopsOf(record).length > 0)
-  if (episode.failovers.length === 0 || episode.kind === 'switchover') return false
+  if (episode.kind === 'switchover') return false
+  // A member that has just returned is still catching up.
+  if (episode.failovers.length === 0)
+    return isNamed && sinceMs >= gap.fromMs && !isStanding(head) && gap.toMs - episode.untilMs <= LIMITS.stepMs
   return (
     (isNamed && head.family === 'member' && sinceMs < gap.fromMs) ||
     (isNamed && episode.isStillCutOff && !isStanding(head)) ||

@@ -108,8 +108,9 @@ const past = v.object({
   gap: gapSchema,
   kind: v.string(),
   sinceMs: v.nullable(number),
-  /** The members that failed or stepped down. */
-  members: v.exactOptional(v.array(v.object({ nodeId: v.string(), name: v.string() }))),
+  members: v.exactOptional(
+    v.array(v.object({ nodeId: v.string(), name: v.string(), host: v.exactOptional(v.string()) })),
+  ),
   /** Another member led throughout, and did not wait for them. */
   isHarmless: v.boolean(),
   mayLoseWrites: v.boolean(),

@@ -117,9 +117,9 @@ export const stopOf = ({ writes, stoppedAtMs, resumedAtMs, bounds }: Episode): W
     ? createStop('no-leader', stoppedAtMs, { source: 'log', untilMs: resumedAtMs, ...bounds })
     : null
 
-function headOf({ kind, members, exit, capture: { codes, nodeIds } }: Episode): IncidentDiagnosis {
+function headOf({ kind, members, exit, capture: { codes } }: Episode): IncidentDiagnosis {
   const names = formatNames(members)
-  const common = { rank: 0, nodeIds: [...nodeIds], advice: 'advice.unobserved' }
+  const common = { rank: 0, nodeIds: members.map(({ nodeId }) => nodeId), advice: 'advice.unobserved' }
   if (codes[0] === 'refused' && kind !== 'switchover') {
     const cause = exit ? 'ended' : 'refused'
     const sentence = incidentMessage(`incident.${cause}`, { names, ...(exit && { reason: exit }) })

@@ -24,6 +24,8 @@ import { isWipe } from './wipes'
 const { slackMs, togetherMs, shutdownMs, faultMs } = TIMING
 /** A leader that hands over while it shuts down has a successor within this time. */
 const HANDOVER_MS = 3_000
+/** Clients ride out a leader's restart that is shorter. */
+const PAUSE_MS = 5_000
 
 export interface Disruption {
   /** Null if nothing dates it. */
@@ -211,7 +213,7 @@ function takeoverOf(promotion: Promotion, sinceMs: number, group: Group): Disrup
     return []
   // A member that is promoted beside a primary which goes on has replaced nobody: that is a split brain.
   const isBeside = member !== undefined && [member, successor].every(leadsUnmanaged)
-  if (member && !absence && !stepDown && (isBeside || hasNeverFollowed(promotion))) return []
+  if (!absence && !stepDown && (isBeside || hasNeverFollowed(promotion))) return []
   const losses = linesOf(members, sinceMs, atMs).filter(({ kind }) => kind === 'peer-lost')
   const noticed = lastBurstOf(losses, togetherMs).find(() => (losses.at(-1)?.atMs ?? 0) >= atMs - faultMs)
   const isManual = groupOf(successor.after)?.failover === 'manual'
@@ -298,7 +300,13 @@ function failureOf(absence: Absence, group: Group): Disruption[] {
   const vacancy = { workedAtMs: upAtMs, stoppedAtMs: downAtMs, lastedUntilMs, resumedAtMs: backAtMs }
   const failure = { atMs: downAtMs, member, absence }
   if (isWipe(absence, members)) return [{ ...failure, vacancy, isWipe: true }]
-  if (ending === 'observed' || isCleanRestart(absence) || (absence.isUnproven && !hasFailedToStart)) return []
+  if (ending === 'observed' || (absence.isUnproven && !hasFailedToStart)) return []
+  if (isCleanRestart(absence)) {
+    const hasLed = downAtMs !== null && leaderBefore(downAtMs, group) === member
+    return hasLed && (lastedUntilMs ?? 0) - (absence.stoppedAtMs ?? downAtMs) >= PAUSE_MS
+      ? [{ ...failure, vacancy }]
+      : []
+  }
   if (mayHaveRunOn(absence) || (ending === 'presumed' && !isLostLeader(absence, group))) return []
   const leader = ending === 'presumed' ? member : leaderBefore(downAtMs ?? toMs, group)
   const areOthersReplicas =

@@ -30,6 +30,30 @@ test('a bootstrap and a clean restart are no episodes', () => {
   expect(episodesIn([...PRIMARY, [500, STOPPING], [503, STARTING], [504, READY]])).toEqual([])
 })
 
+test('a slow restart has stopped writes if it was the primary’s', () => {
+  const restart: Log = [
+    [500, STOPPING],
+    [519, STARTING],
+  ]
+  expect(episodesIn([...PRIMARY, ...restart, [520, READY]])).toMatchObject([
+    { kind: 'restart', stoppedAtMs: at(500), resumedAtMs: at(520) },
+  ])
+  expect(episodesIn(PRIMARY, [...STANDBY, ...restart, [520, READY_TO_READ]])).toEqual([])
+})
+
+test('a primary that is demoted while its standby is dead has not failed', () => {
+  const demoted: Log = [
+    [500, 'demoting self because DCS is not accessible and I was a leader', 'patroni'],
+    [501, STOPPING],
+    [514, STARTING],
+    [515, READY_TO_READ],
+    [516, PROMOTED],
+    [517, READY],
+  ]
+  const killed: Log = [...STANDBY, [512, STARTING], [512, RECOVERING], [513, READY_TO_READ]]
+  expect(episodesIn([...PRIMARY, ...demoted], killed)).toMatchObject([{ members: [{ name: 'n2' }], writes: 'resumed' }])
+})
+
 test('a first election is no failover from a member that has not started yet', () => {
   const failoversAfter = (...earlier: Log) => {
     const log: Log = [[10, 'starting an etcd server', 'etcd'], ...earlier, [30, 'a1 became leader at term 2', 'etcd']]

@@ -9,7 +9,7 @@ import type { Discarded } from '../../engines/cause-table'
 import { TIMING, type Capture } from '../causes/capture'
 import { diagnose } from '../causes/diagnose'
 import { between } from '../causes/finding'
-import { absencesOf, type Absence } from './absences'
+import { absencesOf, isCleanRestart, type Absence } from './absences'
 import { captureOf } from './capture'
 import { disruptionsOf, type Disruption } from './disruptions'
 import {
@@ -49,15 +49,15 @@ export interface PastFailover {
 }
 
 export interface Episode {
-  /** `restart`: no log tells how the process ended, or all members were restarted. A `switchover` is no failure. */
+  /** `restart`: it was requested, or no log tells how the process ended. A `switchover` is no failure. */
   readonly kind: 'failover' | 'outage' | 'crash' | 'restart' | 'switchover'
   readonly period: Period
   /** Null: at some time in the period. */
   readonly sinceMs: number | null
   /** Null if it was not over at the end of the period. */
   readonly untilMs: number | null
-  /** The members that failed or stepped down. */
-  readonly members: readonly Named[]
+  /** The members that failed, or else those that stepped down. */
+  readonly members: readonly (Named & { readonly host?: string })[]
   /** All of them were shut down in order. */
   readonly isClean: boolean
   readonly failovers: readonly PastFailover[]
@@ -131,6 +131,12 @@ function boundsOf(vacancies: readonly Vacancy[], faultAtMs: number, resumedAtMs:
 
 const named = ({ nodeId, name }: Named): Named => ({ nodeId, name })
 
+const membersOf = (some: readonly Disruption[]): Episode['members'] =>
+  [...new Set(some.flatMap(({ member }) => member ?? []))].map((each) => ({
+    ...named(each),
+    ...(each.host !== null && { host: each.host }),
+  }))
+
 function endOfLeader(absence: Absence, polled: GroupObservation | undefined): NonNullable<PastFailover['end']> {
   const { member, ending, downAtMs, backAtMs } = absence
   const { before, after } = member
@@ -176,8 +182,10 @@ const isStillCutOff = ({ member, absence, promotion }: Disruption): boolean =>
 function kindOf(run: readonly Disruption[], failovers: readonly PastFailover[]): Episode['kind'] {
   if (run.every(({ isPlanned }) => isPlanned)) return 'switchover'
   if (failovers.length > 0) return 'failover'
-  const isRestart = ({ absence, isFullRestart }: Disruption): boolean =>
-    isFullRestart ?? (absence?.ending === 'unknown' && absence.backAtMs !== null && !absence.hasFailedToStart)
+  const isUnexplained = ({ ending, backAtMs, hasFailedToStart }: Absence): boolean =>
+    ending === 'unknown' && backAtMs !== null && !hasFailedToStart
+  const isRestart = ({ absence, promotion, isFullRestart }: Disruption): boolean =>
+    isFullRestart ?? (absence !== undefined && (isUnexplained(absence) || (!promotion && isCleanRestart(absence))))
   if (run.every(isRestart)) return 'restart'
   return run.some(({ vacancy }) => vacancy) ? 'outage' : 'crash'
 }
@@ -203,11 +211,11 @@ function episodeOf(
   const { fromMs, toMs, engine, table, reconnectMs } = evidence
   const sinceMs = finite(Math.min(...run.map(({ atMs }) => atMs ?? Infinity)))
   const untilMs = finite(Math.max(...run.map(endOf)))
-  const members = [...new Set(run.flatMap(({ member }) => member ?? []))].map(named)
+  const members = membersOf(run)
   const failovers = run.flatMap((each) => failoverOf(each, all, witnesses))
   const vacancies = run.flatMap(({ vacancy }) => vacancy ?? [])
   const startMs = sinceMs ?? toMs
-  const hasFailed = run.some(
+  const failures = run.filter(
     ({ absence, atMs }) =>
       absence && (absence.ending !== 'clean' || absence.hasFailedToStart || absence.downAtMs === atMs),
   )
@@ -221,7 +229,7 @@ function episodeOf(
     othersUntilMs: Math.max(settledAtMs + slackMs, nextMs - leadMs),
     earliestMs: Math.max(startMs - faultMs, ...all.map(endOf).filter((each) => each < startMs)),
     nodeIds: members.map(({ nodeId }) => nodeId),
-    codes: [hasFailed ? 'refused' : 'stepped-down', ...(vacancies.length > 0 ? ['no-leader'] : [])],
+    codes: [failures.length > 0 ? 'refused' : 'stepped-down', ...(vacancies.length > 0 ? ['no-leader'] : [])],
     disruptions: run,
   }
   const capture = captureOf(witnesses, scope, evidence)
@@ -238,7 +246,7 @@ function episodeOf(
     period: { fromMs, toMs },
     sinceMs,
     untilMs,
-    members,
+    members: failures.length > 0 ? membersOf(failures) : members,
     isClean: run.every(({ absence }) => absence?.ending === 'clean' && !absence.hasFailedToStart),
     failovers,
     isStillCutOff: run.some(isStillCutOff),
@@ -268,7 +276,7 @@ export function findUnexplainedStarts(evidence: PastEvidence): { readonly name: 
   })
 }
 
-/** Oldest first. A cluster's first start and its clean restarts give none. */
+/** Oldest first. A cluster's first start gives none, and nor does a clean restart that clients ride out. */
 export function findEpisodes(evidence: PastEvidence): Episode[] {
   const witnesses = witnessesOf(evidence)
   const watchers = witnesses.filter(({ before, after }) => groupOf(after ?? before)?.kind === 'watchers')

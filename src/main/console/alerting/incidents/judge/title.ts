@@ -46,7 +46,13 @@ const pair = (first: LocalizedMessage, second: LocalizedMessage, key: JudgementK
 const firstThatFits = (titles: readonly LocalizedMessage[]): LocalizedMessage =>
   titles.find((each) => fitsTitle(textOf(each))) ?? message('title.unnamed')
 
-/** Returns the members by name, then by number. Records of earlier releases have names only in their message. */
+/** Returns the hosts of those of these members that failed in unobserved time. */
+function pastHostsOf({ past }: Account, nodeIds: readonly string[]): string[] {
+  const members = past?.members?.filter(({ nodeId }) => nodeIds.includes(nodeId)) ?? []
+  return members.length === nodeIds.length ? [...new Set(members.flatMap(({ host }) => host ?? []))].sort() : []
+}
+
+/** Returns the members by name, by host, then by number. Records of earlier releases have names only in their message. */
 function namingsOf(record: Account, nodeIds: readonly string[]): Text[] {
   const { names, name } = record.head.sentence.parameters
   const known = nodeIds.flatMap((id) => memberOf(record, id)?.name ?? []).sort()
@@ -54,8 +60,10 @@ function namingsOf(record: Account, nodeIds: readonly string[]): Text[] {
     (record.head.cause.startsWith('host-') && nodeIds === record.head.nodeIds) || known.length === 0
       ? (names ?? name)
       : known.join(', ')
+  const hosts = pastHostsOf(record, nodeIds).join(', ')
   return [
     ...(listed === undefined ? [] : [listedNames(String(listed))]),
+    ...(hosts && nodeIds.length > 1 ? [textOf(message('title.members-on', { names: listedNames(hosts) }))] : []),
     textOf(message('title.members', { count: Math.max(1, nodeIds.length) })),
   ]
 }
@@ -238,13 +246,17 @@ function failoverTitles(
   const hasCost = first !== undefined || estimateOf(record, writes.downtime) >= INCIDENT_LIMITS.needMs
   const isCostly = hasCost && estimatedMsOf(record, 'no-leader') >= estimatedMsOf(record, 'refused')
   const isTelling = successor !== undefined || (from !== undefined && (isCostly || record.hasPrimary))
-  if (to === undefined || from === to || !isTelling) return []
+  // The loss of several hosts is more than a failover.
+  const isWider = pastHostsOf(record, record.head.nodeIds).length > 1 && lostWrites?.verdict !== 'lost'
+  if (to === undefined || from === to || !isTelling || isWider) return []
   const cost = first && second ? pair(first, second, 'title.comma') : first
-  const keys: JudgementKey[] = from === undefined ? ['title.failover.to'] : ['title.failover.from', 'title.failover.to']
+  const isPlanned = record.past?.kind === 'switchover'
   // An incident that the polls have opened is about the member that has not returned.
-  if (record.past?.kind === 'switchover' && record.source === 'polls') return []
-  if (record.past?.kind === 'switchover') keys.unshift('title.switchover')
-  const failovers = [...keys, 'title.failover' as const].map((key) => message(key, { from: from ?? '', to }))
+  if (isPlanned && record.source === 'polls') return []
+  const keys: JudgementKey[] = isPlanned
+    ? ['title.switchover.from', 'title.switchover']
+    : ['title.failover.from', 'title.failover.to', 'title.failover']
+  const failovers = keys.slice(from === undefined ? 1 : 0).map((key) => message(key, { from: from ?? '', to }))
   // If both costs do not fit, the loss matters more.
   return cost && first ? [cost, first].flatMap((each) => failovers.map((failover) => pair(failover, each))) : failovers
 }
