@@ -24,9 +24,11 @@ export const HOST_FAULTS: Readonly<Record<string, JudgementKey>> = {
 
 const textOf = (phrase: LocalizedMessage): Text => messageText(phrase, JUDGEMENT_MESSAGES)
 
+const isUnobserved = ({ cause }: IncidentAccount): boolean => cause === 'not-observed'
+
 /** Without evidence from the host itself, it speaks only of the members. */
 function faultOfHosts(isSilent: boolean, accounts: readonly IncidentAccount[]): JudgementKey {
-  if (accounts.every(({ cause }) => cause === 'not-observed')) return 'title.not-observed'
+  if (accounts.every(isUnobserved)) return 'title.not-observed'
   const kinds = accounts.flatMap(({ cause, judgement }) => [cause, judgement.cause?.kind])
   const fault = Object.entries(HOST_FAULTS).find(([kind]) => kinds.includes(kind))?.[1]
   if (fault) return fault === 'title.host.was-down' && isSilent ? 'title.host.is-down' : fault
@@ -50,10 +52,15 @@ function faultOf(subject: IncidentSubject, accounts: readonly IncidentAccount[])
   return store && message(key, { name: store.clusterName })
 }
 
+/** Its leader is out of sight, while other clusters show that its host has failed. */
+const isInDoubt = (account: IncidentAccount, all: readonly IncidentAccount[]): boolean =>
+  isUnobserved(account) && !all.every(isUnobserved) && account.judgement.writes.state === 'unknown'
+
 /** The worst comes first. */
-const IMPACTS: readonly (readonly [JudgementKey, (account: IncidentAccount) => boolean])[] = [
+const IMPACTS: readonly (readonly [JudgementKey, typeof isInDoubt])[] = [
   ['title.group.stopped', ({ judgement }) => judgement.writes.state === 'stopped'],
   ['title.group.lost', ({ judgement }) => judgement.lostWrites?.verdict === 'lost'],
+  ['title.group.unknown', (account, all) => account.untilMs === null && isInDoubt(account, all)],
   ['title.group.failed-over', ({ failover }) => failover !== undefined],
   ['title.group.interrupted', ({ judgement }) => judgement.writes.state === 'resumed'],
 ]
@@ -64,7 +71,7 @@ const counted = (count: number): Text => textOf(message('title.group.count', { c
 function impactsOf(accounts: readonly IncidentAccount[]): LocalizedMessage[] {
   const used = accounts.some(({ isStore }) => !isStore) ? accounts.filter(({ isStore }) => !isStore) : accounts
   const namesOf = (some: readonly IncidentAccount[]): string[] => [...new Set(some.map((each) => each.clusterName))]
-  const worstOf = (account: IncidentAccount) => IMPACTS.find(([, applies]) => applies(account))?.[0]
+  const worstOf = (account: IncidentAccount) => IMPACTS.find(([, applies]) => applies(account, accounts))?.[0]
   const [worst, next] = IMPACTS.flatMap(([key]) => {
     const names = namesOf(used.filter((each) => worstOf(each) === key))
     return names.length > 0 ? { key, names, phrase: message(key, { names: listed(names) }) } : []

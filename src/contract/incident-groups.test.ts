@@ -47,6 +47,10 @@ test.each([
     [account('orders', FAILED_OVER, HOST_SILENT), account('cache', FAILED_OVER), account('etcd', FAILED_OVER)],
   ],
   [
+    'Host db1 is down: writes in doubt in orders',
+    [account('orders', { cause: 'not-observed' }, { writes: { state: 'unknown' } }), account('etcd', {}, HOST_SILENT)],
+  ],
+  [
     'Host db1 is down: writes stopped in 20 clusters',
     Array.from({ length: 20 }, (_, at) => account(`c${at}`, STOPPED, HOST_SILENT)),
   ],

@@ -115,6 +115,14 @@ test('it stays one incident until its last member is back, also across a restart
   expect(clusters.pass(30, { stopped: [] }).incidents()).toMatchObject([{ id, untilMs: expect.any(Number) }])
 })
 
+test('a host that fails again after its incident has ended has another', () => {
+  const clusters = new Neighbours()
+    .pass(10, { reachability: 'refused' })
+    .pass(30, { reachability: 'ok' })
+    .pass(10, { reachability: 'timeout' })
+  expect(clusters.incidents()).toMatchObject([{ accounts: { length: 2 } }, { accounts: { length: 2 } }])
+})
+
 test('a member that was down long before its host failed keeps its own incident', () => {
   const clusters = new Neighbours(['c1', 'c2', 'c3'])
     .pass(600, { stopped: ['c3'] })

@@ -36,8 +36,11 @@ function shareHostCause(one: IncidentRecord, other: IncidentRecord): boolean {
 const isDisturbance = ({ head, faultIds }: IncidentRecord): boolean =>
   faultIds.length === 0 && !isStanding(head) && !HOST_RULE.test(head.cause) && head.family !== 'planned'
 
-const overlaps = (one: IncidentRecord, other: IncidentRecord): boolean =>
-  one.sinceMs <= (other.untilMs ?? Infinity) + NOTICE_MS
+/** The polls notice at once that a member does not respond. */
+function overlaps({ sinceMs, head, past }: IncidentRecord, other: IncidentRecord): boolean {
+  const isPrompt = past === undefined && (head.family === 'member' || isUnobserved(head))
+  return sinceMs <= (other.untilMs ?? Infinity) + (isPrompt ? LIMITS.aftermathMs : NOTICE_MS)
+}
 
 /** What began unobserved may have begun at any time in its gap. */
 function mayHaveBegunWith(one: IncidentRecord, other: IncidentRecord): boolean {
