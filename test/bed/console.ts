@@ -87,9 +87,10 @@ export class BedConsole extends Commands<JsonReply> {
   async call<Name extends CallName<ConsoleContract>>(
     name: Name,
     input: InputOf<ConsoleContract[Name]>,
+    options?: { readonly timeoutMs: number },
   ): Promise<OutputOf<ConsoleContract[Name]>> {
     const client = await connectToConsole(this.dataDirectory)
-    const result = await client?.call(name, input).finally(() => client.close())
+    const result = await client?.call(name, input, options).finally(() => client.close())
     if (!result?.ok) throw new Error(`${name} failed on ${this.host.name}: ${JSON.stringify(result)}`)
     return result.value
   }

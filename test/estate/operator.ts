@@ -44,7 +44,7 @@ export class Operator {
   async followSteps(): Promise<void> {
     const { quorate } = this.#estate
     for (const { id } of await quorate.call('clusters.list', {}))
-      await quorate.call('incidents.catchUp', { clusterId: id })
+      await quorate.call('incidents.catchUp', { clusterId: id }, { timeoutMs: REPAIR_MS_MAX })
     const beganMs = Date.now()
     while (Date.now() - beganMs < REPAIR_MS_MAX) {
       await delay(LOOK_MS)
