@@ -19,11 +19,11 @@ interface Log {
   readonly stampedTexts: ReadonlySet<string>
 }
 
-const textOf = (line: Line): string => `${line.pid} ${entryText(line)}`
+const textOf = (line: LogEntry): string => `${line.pid} ${entryText(line)}`
 const isStart = ({ kind }: Line): boolean => kind === 'starting'
 const isFromBackup = ({ clears }: Line): boolean => clears === 'recovery'
 
-const stampedTextOf = (line: Line, offsetMs = 0): string => `${Math.round(line.atMs - offsetMs)} ${textOf(line)}`
+const stampedTextOf = (line: LogEntry, offsetMs = 0): string => `${Math.round(line.atMs - offsetMs)} ${textOf(line)}`
 
 /** Each host's times are corrected for its own clock, so a copy differs from its source by a constant. */
 function offsetsOf(lines: readonly Line[], { byText }: Log): number[] {
@@ -101,6 +101,16 @@ type Span = CapturedMember['logSpan']
 export const spanAfter = (copies: readonly LogEntry[], span: Span): Span =>
   span && [copies.reduce((sinceMs, { atMs }) => Math.max(sinceMs, atMs), span[0]), span[1]]
 
+/** The clone of a whole disk also has the lines of the server's manager. */
+function copiesOfManager(members: readonly (readonly LogEntry[])[], copies: readonly LogEntry[]): LogEntry[] {
+  if (copies.length === 0) return []
+  const clonedIds = new Set(copies.map(({ nodeId }) => nodeId))
+  const alike = Map.groupBy(members.flat(), (entry) => stampedTextOf(entry)).values()
+  return [...alike].flatMap((same) =>
+    same.some(({ nodeId }) => nodeId !== same[0]?.nodeId) ? same.filter(({ nodeId }) => clonedIds.has(nodeId)) : [],
+  )
+}
+
 /** Takes the entries of each member, and returns the ids of the copies among them. */
 export function copiedIdsOf(members: readonly (readonly LogEntry[])[], table: CauseTable | undefined): Set<string> {
   if (table === undefined) return new Set()
@@ -117,5 +127,5 @@ export function copiedIdsOf(members: readonly (readonly LogEntry[])[], table: Ca
     ...copiedWithBackup(log, table),
     ...logs.flatMap((source) => (source === log ? [] : copiedFrom(log, source))),
   ])
-  return new Set(copies.map(({ id }) => id))
+  return new Set([...copies, ...copiesOfManager(members, copies)].map(({ id }) => id))
 }
