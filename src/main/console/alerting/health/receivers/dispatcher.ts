@@ -244,12 +244,12 @@ export class Dispatcher {
         return whole?.accounts ? (audiblePart(whole, (each) => isRouted(each, route, names)) ?? null) : whole
       }
       const incident = isTitled ? accountOf(id) : null
-      const link = this.linkTo(incident?.clusterId ?? letter.labels['cluster_id'] ?? '', incident?.id)
       if (incident === null) {
         // An escalation or a repetition has the current texts.
         const alert = heard === null ? undefined : this.alerts.get(id)
         const open = [...this.incidents.values()].find(({ alertIds }) => alertIds.includes(id))
-        const account = open && (accountOf(open.id) ?? partIn(open, this.clusterIdOf(letter)))
+        const account = open && partIn(open, this.clusterIdOf(letter))
+        const link = this.linkTo(letter.labels['cluster_id'] ?? '', isTitled ? account?.id : undefined)
         const annotations = {
           ...(alert ? alertLetter(alert, this.wordingOf(alert.clusterId, language)) : letter).annotations,
           ...(account && judgementAnnotations(account, this.wordingOf(account.clusterId, language))),
@@ -264,7 +264,7 @@ export class Dispatcher {
         letter: { ...letter, annotations },
         heard,
         resolvedAtMs: resolvedAtMs === null ? null : (incident.untilMs ?? resolvedAtMs),
-        link,
+        link: this.linkTo(incident.clusterId, incident.id),
       }
     }
     const notifications = outgoing.map((each) =>

@@ -253,9 +253,13 @@ export class Outbox {
       .filter((each) => each.resolvedAtMs === null)
     const entry = pages.find(({ heard }) => heard !== null) ?? pages[0]
     if (entry !== undefined && !this.entries.has(id)) this.rename(entry, id)
-    // The others are covered before they have been sent.
-    for (const each of this.isSending ? [] : pages)
-      if (each.id !== id && each.heard === null) this.entries.delete(each.id)
+    // The others are covered. Only a receiver that keeps pages open needs an end for each that it has had.
+    const keepsPages = this.ports.policy().sendsEscalation
+    for (const each of this.isSending ? [] : pages.filter((page) => page.id !== id)) {
+      if (each.heard !== null && keepsPages) continue
+      if (each.heard !== null) this.ports.shared()?.record(each, this.ports.nowMs())
+      this.entries.delete(each.id)
+    }
   }
 
   private rename(entry: Entry, id: string): void {

@@ -202,6 +202,21 @@ describe('people', () => {
       },
     )
 
+    test.each([
+      ['slack', 1],
+      ['pagerduty', 2],
+    ] as const)('on %s, where both had paged, get %i ends', async (kind, count) => {
+      const { see } = serverOf(kind)
+      const [ofOrders, ofCache] = [alone('c1', ORDERS), alone('c2', CACHE)]
+      await see([cache(), orders()], ofCache, ofOrders)
+      await wait(10_000)
+      await see([cache(), orders()], ...joined(ofCache, ofOrders))
+      await wait(60_000)
+      await see([], ...joined(ended(ofCache), ended(ofOrders)))
+      await wait(60_000)
+      expect(heard().filter((each) => each === 'resolved')).toHaveLength(count)
+    })
+
     test('go on with the page of an account that joins an incident which has not paged them', async () => {
       const { see } = serverOf('slack', { clusters: ['orders'] })
       const [ofOrders, ofCache] = [alone('c1', ORDERS), alone('c2', CACHE)]
