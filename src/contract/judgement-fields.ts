@@ -31,11 +31,16 @@ export interface IncidentField {
 }
 type Content = Omit<IncidentField, 'id' | 'label'>
 
-/** Rounds an upper bound up to the unit that shows it, so that the true duration stays within. */
-export function roundedUpMs(atMostMs: number): number {
-  const stepMs = [86_400_000, 3_600_000, 60_000].find((each) => atMostMs >= 2 * each) ?? (atMostMs < 1_000 ? 1 : 1_000)
-  return Math.ceil(atMostMs / stepMs) * stepMs
-}
+/** Returns the unit that shows a duration. */
+const unitMsOf = (ms: number): number =>
+  [86_400_000, 3_600_000, 60_000].find((each) => ms >= 2 * each) ?? (ms < 1_000 ? 1 : 1_000)
+
+/** An upper bound is rounded up, so that the true duration stays within. */
+export const roundedUpMs = (atMostMs: number): number => Math.ceil(atMostMs / unitMsOf(atMostMs)) * unitMsOf(atMostMs)
+
+/** An estimate of minutes must not lose most of one. */
+export const roundedMs = (ms: number): number =>
+  unitMsOf(ms) > 1_000 ? Math.round(ms / unitMsOf(ms)) * unitMsOf(ms) : ms
 
 /** Upper bounds that are shown in seconds, because whole minutes would widen them by a tenth to a half. */
 const FEW_MINUTES = { minMs: 119_000, maxMs: 600_000 }
@@ -56,7 +61,7 @@ function figureMessage({ atLeastMs, atMostMs }: DurationBounds, aboutMs: number 
   if (atLeastMs === atMostMs) return message('field.duration', { forMs: atMostMs })
   return aboutMs === undefined
     ? message('field.duration.at-most', { forMs: roundedUpMs(atMostMs) })
-    : message('field.duration.about', { forMs: aboutMs })
+    : message('field.duration.about', { forMs: roundedMs(aboutMs) })
 }
 
 /** The polls before and after an outage add about this much to its upper bound. */

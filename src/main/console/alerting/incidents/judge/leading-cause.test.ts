@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { judge } from '.'
-import { diagnosed, failedOver, member, recordOf, STOPPED } from './records.fixture'
+import { diagnosed, failedOver, headOf, member, recordOf, SINCE_MS, STOPPED } from './records.fixture'
 
 function causeOf(kinds: string[], state: 'down' | null) {
   const chain = kinds.flatMap((kind) => diagnosed(kind, { isCause: kind !== 'start-failed' }).diagnosis?.chain ?? [])
@@ -32,4 +32,13 @@ test.each([
   const chain = [diagnosed('stopped', { isPresent: false }), diagnosed(kind, { isCause: kind !== 'still-running' })]
   const diagnosis = { chain: chain.flatMap((each) => each.diagnosis?.chain ?? []), unread: [], savedLines: 0 }
   expect(judge(recordOf({ ...failedOver(), diagnosis }, facts)).cause?.kind).toBe(leading)
+})
+
+test.each([
+  ['disk-full', 'refused', SINCE_MS + 60_000, 'title.no-space'],
+  ['store-lost', 'stepped-down', SINCE_MS + 60_000, 'title.store-lost'],
+  ['disk-full', 'refused', null, 'title.down'],
+  ['killed', 'refused', SINCE_MS + 60_000, 'title.went-down'],
+])('the title after %s, for a member that %s until %s', (kind, cause, untilMs, key) => {
+  expect(judge(recordOf({ ...diagnosed(kind), head: headOf(cause), untilMs })).title.key).toBe(key)
 })

@@ -1,7 +1,7 @@
 /** The title states the impact. Of its wordings, from the richest to the shortest, the first that fits is taken. */
 import { rootCauseOf } from '#contract/diagnosis'
 import { fitsTitle, type JudgedLoss } from '#contract/judgement'
-import { roundedUpMs } from '#contract/judgement-fields'
+import { roundedMs, roundedUpMs } from '#contract/judgement-fields'
 import { JUDGEMENT_MESSAGES, judgementMessage as message, type JudgementKey } from '#contract/judgement-messages'
 import { listedNames, type Text } from '#core/base'
 import {
@@ -190,6 +190,20 @@ function wordingsOf(record: Account, { cause, nodeIds, advice }: Fault): Localiz
   ]
 }
 
+/** By the kind of a cause. */
+const OUTER_CAUSES: Readonly<Record<string, JudgementKey>> = {
+  'disk-full': 'title.no-space',
+  'store-lost': 'title.store-lost',
+}
+
+/** Once a failure is over, a cause outside its members says more than that they went down or stepped down. */
+function outerCauseWordings(record: Account, { cause, nodeIds }: Fault): LocalizedMessage[] {
+  const root = rootCauseOf(record.diagnosis)
+  const key = root && nodeIds.every((id) => root.nodeIds.includes(id)) && OUTER_CAUSES[root.kind]
+  if (!key || record.untilMs === null || !['refused', 'stepped-down'].includes(cause)) return []
+  return namingsOf(record, nodeIds).map((names) => message(key, { names }))
+}
+
 function lossPhrase({ count, unit, isLowerBound }: JudgedLoss): LocalizedMessage {
   if (count === null || unit === null) return message('title.lost')
   // A lower bound in bytes of log says little about what was lost. The field has it.
@@ -209,7 +223,7 @@ function durationOf(record: Account, { writes }: Effects): Duration | null {
   if (estimateOf(record, writes.downtime) < INCIDENT_LIMITS.needMs) return null
   return writes.aboutMs === undefined
     ? { forMs: roundedUpMs(atMostMs), bound: '≤' }
-    : { forMs: writes.aboutMs, bound: '' }
+    : { forMs: roundedMs(writes.aboutMs), bound: '' }
 }
 
 function stopPhrase({ writes: { state, isPartial, sinceMs, downtime } }: Effects, duration: Duration | null) {
@@ -289,7 +303,7 @@ function titlesOf(record: Account, effects: Effects): LocalizedMessage[] {
       message(isMisdirected(fault) ? `${key}.misdirected` : key, { names }),
     )
   }
-  const faults = wordingsOf(record, fault)
+  const faults = [...outerCauseWordings(record, fault), ...wordingsOf(record, fault)]
   const impact = !isStopped && lostWrites?.verdict === 'lost' ? lossPhrase(lostWrites) : stopPhrase(effects, duration)
   if (impact === null || (head.cause === 'data-lost' && record.past?.kind !== 'restart')) return faults
   // These rules would only repeat the impact.
