@@ -4,6 +4,9 @@ import { createLocator, type TopologyNode } from '#core/observe'
 import { INCIDENT_LIMITS } from './limits'
 import type { IncidentSnapshot } from './symptoms'
 
+/** A trial on one machine gives each host an address of its own. Unrelated members share 127.0.0.1. */
+const LOOPBACK_ALIAS = /^(?!127\.0\.0\.1:)127\.[\d.]+(?=:)/
+
 interface Cluster {
   readonly expected: readonly ExpectedMember[]
   readonly nodes: readonly TopologyNode[]
@@ -80,7 +83,7 @@ export class Estate {
     const all = [...this.#clusters].flatMap(([clusterId, { expected }]) =>
       expected.flatMap((member) => {
         // The address of a pod names no machine.
-        const host = member.host && locate(member).host
+        const host = member.host ? locate(member).host : LOOPBACK_ALIAS.exec(member.endpoint)?.[0]
         return host ? { clusterId, nodeId: member.id, host } : []
       }),
     )

@@ -75,12 +75,13 @@ function followsStore(record: IncidentRecord, store: IncidentRecord, estate: Est
 
 /** Returns the hosts whose failure the account may show. A leader that its store has deposed shows none. */
 function struckHostsOf(record: IncidentRecord, { estate, recordsIn }: Surroundings): string[] {
-  const { clusterId, head, past, isDraft, untilMs, wellSinceMs } = record
+  const { clusterId, head, past, diagnosis, isDraft, untilMs, wellSinceMs } = record
   const stores = recordsIn(estate.storeOf(clusterId)?.clusterId ?? '')
   // After a gap, the polls may have found only what a failure has left behind, such as a second primary.
   const loggedIds = ['member', 'effect'].includes(head.family) ? undefined : past?.members?.map(({ nodeId }) => nodeId)
   const hasFailed =
     ['member', 'network'].includes(head.family) ||
+    rootCauseOf(diagnosis)?.kind === 'partition' ||
     loggedIds !== undefined ||
     (head.cause === 'stepped-down' && !stores.some((store) => followsStore(record, store, estate)))
   const hosts = estate.residentsOf(clusterId).flatMap(({ nodeId, host }) => {
