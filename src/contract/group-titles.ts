@@ -90,8 +90,9 @@ export function groupTitleOf(
 ): LocalizedMessage | undefined {
   const fault = faultOf(subject, accounts)
   if (fault === undefined) return undefined
-  const titles = impactsOf(accounts).map((each) =>
-    message('title.colon', { first: textOf(fault), second: textOf(each) }),
+  const faults = fault.key === 'title.host.fell-silent' ? [fault, { ...fault, key: `${fault.key}.short` }] : [fault]
+  const titles = impactsOf(accounts).flatMap((impact) =>
+    faults.map((each) => message('title.colon', { first: textOf(each), second: textOf(impact) })),
   )
   return [...titles, fault].find((each) => fitsTitle(textOf(each)))
 }

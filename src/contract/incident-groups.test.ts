@@ -37,6 +37,13 @@ test('the clusters that applications use come first, and then the worst', () => 
   expect(INCIDENT).toMatchObject({ id: 'etcd-t-1', clusterId: 'orders', counts: { member: 3 } })
 })
 
+test('the next step names its cluster', () => {
+  const sentence = { key: 'step.restore-store', parameters: {} }
+  const nextStep = { clusterId: 'queue', sentence, action: { kind: 'open' } }
+  const { judgement } = grouped(account('orders', {}, { nextStep: null }), account('queue', STOPPED, { nextStep }))
+  expect(renderMessage(judgement.nextStep.sentence, JUDGEMENT_MESSAGES)).toMatch(/^In queue: \w/)
+})
+
 test.each([
   [
     'Members on db1 fell silent together: writes stopped in orders',
@@ -45,6 +52,10 @@ test.each([
   [
     'Host db1 is down: cache and orders failed over',
     [account('orders', FAILED_OVER, HOST_SILENT), account('cache', FAILED_OVER), account('etcd', FAILED_OVER)],
+  ],
+  [
+    'Members on db1 fell silent: writes stopped in queue, orders failed over',
+    [account('queue', STOPPED), account('orders', FAILED_OVER)],
   ],
   [
     'Host db1 is down: writes in doubt in orders',

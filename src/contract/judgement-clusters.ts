@@ -18,15 +18,26 @@ export const byImpact = (one: Judgement, other: Judgement): number =>
 
 /** Lower is more urgent. */
 function urgencyOf({ nextStep, writes, toRepair }: Judgement): number {
-  if (nextStep === null) return 4
-  if (nextStep.action.kind === 'wait') return 2
-  return writes.state === 'stopped' ? 0 : toRepair.length > 0 ? 1 : 3
+  if (nextStep === null) return 5
+  if (nextStep.action.kind === 'wait') return 3
+  if (writes.state === 'stopped') return 0
+  if (writes.state === 'unknown' && writes.downtime === null) return 1
+  return toRepair.length > 0 ? 2 : 4
 }
 
 /** The subject's own cause explains all accounts. That Quorate has lost sight of a member explains none. */
 function rankOfCause({ cause }: Judgement, subject: IncidentSubject): number {
   if (cause === null || cause.kind === 'not-observed') return cause ? 2 : 3
   return Number(!(subject.kind === 'host' ? cause.kind in HOST_FAULTS : cause.clusterId === subject.clusterId))
+}
+
+/** Among several clusters, a step says which one it is for. */
+function withClusterName(step: NextStep | null, accounts: readonly IncidentAccount[]): NextStep | null {
+  const cluster = accounts.find(({ clusterId }) => clusterId === step?.clusterId)?.clusterName
+  if (step === null || cluster === undefined) return step
+  const { key: ownKey, parameters } = step.sentence
+  const sentence = { ...step.sentence, key: 'step.in-cluster', parameters: { ...parameters, ownKey, inName: cluster } }
+  return { ...step, sentence }
 }
 
 /** `first` gives the writes, and wins a tie. */
@@ -59,6 +70,7 @@ export function combineJudgements(
       ? []
       : judgement,
   )
+  const [urgent] = acting.sort((one, other) => urgencyOf(one) - urgencyOf(other))
   return {
     ...own,
     severity:
@@ -71,7 +83,7 @@ export function combineJudgements(
     ),
     ...(all.some(({ isFaultPresent }) => isFaultPresent) && { isFaultPresent: true }),
     ...(own.proofs && { proofs: mapClaims(proofsOf) }),
-    nextStep: acting.sort((one, other) => urgencyOf(one) - urgencyOf(other))[0]?.nextStep ?? own.nextStep,
+    nextStep: withClusterName(urgent?.nextStep ?? own.nextStep, accounts),
     actions: all.flatMap(({ actions }) => actions).sort((one, other) => one.atMs - other.atMs),
   }
 }

@@ -67,7 +67,8 @@ test(
 
       cluster.servers.restart(leader)
       const losses = page.getByRole('region', { name: 'Unacknowledged incidents' })
-      await expect(card).toContainText(/resolved at .* not acknowledged/, PATIENT)
+      await expect(card).toContainText(/Still to repair\s*Nothing/, PATIENT)
+      await expect(card).toContainText('not acknowledged')
       // The newest incident is still that of the failover.
       expect((await command(quorate, 'incidents', 'orders')).split('\n')[1]).toMatch(
         /unacknowledged.*Failover (from|to)/,

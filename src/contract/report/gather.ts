@@ -1,14 +1,23 @@
 /** Collects the report of a period through ordinary calls, so that a caller's scope and sites apply as elsewhere. */
 import type { Failure, Result } from '#core/base'
-import type { LocalizedMessage } from '#core/observe'
+import { messageText, type LocalizedMessage } from '#core/observe'
 import { dayBoundaries, type DailyAvailability, type Span } from '../availability'
 import type { ClusterInfo } from '../clusters'
 import type { ConsoleContract } from '../console'
 import type { CallName, InputOf, OutputOf } from '../define'
 import { partIn } from '../incident-groups'
 import { accountsOf, INCIDENTS_LISTED_MAX, type Incident } from '../incidents'
+import { JUDGEMENT_MESSAGES, judgementMessage } from '../judgement-messages'
 import type { Run } from '../plans'
 import type { ReviewedFinding, Unchecked } from '../readiness'
+
+/** Returns a cluster's part of an incident, which tells if other clusters had the same one. */
+function partNamingWhole(whole: Incident, clusterId: string): Incident {
+  const part = partIn(whole, clusterId)
+  if ((part.accounts?.length ?? 1) === (whole.accounts?.length ?? 1)) return part
+  const title = messageText(whole.judgement.title, JUDGEMENT_MESSAGES)
+  return { ...part, what: [...part.what, judgementMessage('title.part-of', { title })] }
+}
 
 export type ReportCall = <Name extends CallName<ConsoleContract>>(
   name: Name,
@@ -63,7 +72,7 @@ async function gatherCluster(call: ReportCall, { id, name, engine }: Cluster, pe
     read('operations', call('operations.list', { clusterId })),
     read('findings', call('readiness.get', { clusterId, isFresh: false })),
   ])
-  const own = (incidents ?? []).map((each) => partIn(each, id))
+  const own = (incidents ?? []).map((each) => partNamingWhole(each, id))
   return {
     id,
     name,

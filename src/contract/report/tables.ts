@@ -54,7 +54,9 @@ function incidentRows(incident: Incident, nowMs: number, { language, message, du
   const lasted = formatLasted(incident, duration, message) ?? periodWords(language).open
   return [
     [formatDateTime(sinceMs), lasted, message(judgement.title)],
-    ...what.filter(({ key }) => key.startsWith('incident.reconstructed')).map((each) => ['', '', message(each)]),
+    ...what
+      .filter(({ key }) => key.startsWith('incident.reconstructed') || key === 'title.part-of')
+      .map((each) => ['', '', message(each)]),
     ...fieldRows(incident, nowMs, message).map(([first, second]) => [
       '',
       '',

@@ -111,7 +111,11 @@ function nextStepLines(incident: Incident, nameOf: NameOf, hasDetail = false, is
   return [
     ...sentence(step),
     ...(hasDetail && step.detail ? [`  ${oneLine(formatInEnglish(step.detail))}`] : []),
-    ...pasted(step.sentence.key === 'step.first.allow' ? allowingCommand(clusterName) : null),
+    ...pasted(
+      [step.sentence.key, step.sentence.parameters['ownKey']].includes('step.first.allow')
+        ? allowingCommand(clusterName)
+        : null,
+    ),
     ...pasted(commandOf(step, context)),
     ...(step.wayOut && isStored ? [...sentence(step.wayOut), ...pasted(commandOf(step.wayOut, context))] : []),
   ]

@@ -2,6 +2,7 @@
 /** When writes stopped in each cluster, on one axis. A bar reaches from the first stop to the end of the last. */
 import { computed } from 'vue'
 import type { IncidentAccount } from '#contract/incidents'
+import type { WriteImpact } from '#contract/judgement'
 import { accountFields } from '#contract/judgement-fields'
 import { useFormat, useTime } from '#renderer/composables'
 import { spanStyleOn } from '#renderer/composables/incidents/model'
@@ -13,9 +14,12 @@ const props = defineProps<{ accounts: readonly IncidentAccount[] }>()
 const MARGIN = { msMin: 5_000, share: 0.2 } as const
 const [format, time, { phrase }] = [useFormat(), useTime(), useIncidentText()]
 
-function stopOf({ untilMs, judgement: { writes } }: IncidentAccount) {
+/** The times of the present stop then leave out the earlier ones, as after a restart of the console. */
+const hasStoppedBefore = ({ state, downtime }: WriteImpact): boolean => state === 'stopped' && !!downtime?.atLeastMs
+
+function stopOf({ sinceMs, untilMs, judgement: { writes } }: IncidentAccount) {
   const toMs = (writes.state === 'stopped' ? null : writes.untilMs) ?? untilMs ?? time.knownUntilMs
-  return writes.sinceMs === null ? null : { fromMs: writes.sinceMs, toMs }
+  return writes.sinceMs === null ? null : { fromMs: hasStoppedBefore(writes) ? sinceMs : writes.sinceMs, toMs }
 }
 /** Null if writes stopped nowhere. */
 const axis = computed(() => {
@@ -36,7 +40,7 @@ const bars = computed(() =>
       // A stop that nothing dates must not look like none.
       isUnknown: state === 'unknown' || (stop === null && state !== 'unaffected'),
       place: stop && axis.value && spanStyleOn(axis.value, stop.fromMs, stop.toMs),
-      text: field && phrase(field.detail ?? field.value),
+      text: field && phrase((!hasStoppedBefore(account.judgement.writes) && field.detail) || field.value),
     }
   }),
 )
