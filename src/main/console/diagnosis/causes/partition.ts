@@ -45,8 +45,10 @@ export function findPartition(members: readonly Member[], capture: Capture): Fin
     },
   })
   const weightOf = ({ nodeId, wasLeader }: Member): number => 2 * Number(wasLeader) + Number(nodeIds.includes(nodeId))
+  // A start just before the incident explains only the packets that were dropped around then.
+  const droppedAtMs = Math.max(sinceMs, ...members.map(({ sockets }) => sockets?.silentAtMs ?? 0))
   const running = members
-    .filter((member) => !hasDiedSince(member, sinceMs - TIMING.togetherMs))
+    .filter((member) => !hasDiedSince(member, Math.min(sinceMs, droppedAtMs - TIMING.togetherMs)))
     .filter(
       ({ downtime, hostStates, hostSilentAtMs }) =>
         downtime === null ||
