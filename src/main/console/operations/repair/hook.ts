@@ -80,8 +80,8 @@ export interface RejoinPart<Control> extends RepairPart<Control> {
 /** Facts are stored with the plan, and `plan` is pure, as for a verb. An OperationError of `inspect` refuses. */
 export interface RepairHook<Control, RejoinFacts = unknown, StartFacts = unknown> {
   /**
-   * Only reads. Asked after a failover until it resolves; if it throws, the count is unknown. `forkedAt` is the label of
-   * that failover's fork point.
+   * Only reads. Asked after a failover until it resolves; if it throws, the count is unknown. `forkedAt` is the label
+   * of that failover's fork point.
    */
   findLostWrites?(context: Context<Control>, repair: Rejoin, forkedAt?: string): Promise<FoundWrites>
   /** Only reads: the member's files, or the saved copy. The member may lead again by now. */

@@ -52,7 +52,7 @@ function pastHostsOf({ past }: Account, nodeIds: readonly string[]): string[] {
   return members.length === nodeIds.length ? [...new Set(members.flatMap(({ host }) => host ?? []))].sort() : []
 }
 
-/** Returns the members by name, by host, then by number. Records of earlier releases have names only in their message. */
+/** Returns the members by name, by host, then by number. Older records have names only in their message. */
 function namingsOf(record: Account, nodeIds: readonly string[]): Text[] {
   const { names, name } = record.head.sentence.parameters
   const known = nodeIds.flatMap((id) => memberOf(record, id)?.name ?? []).sort()
