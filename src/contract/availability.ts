@@ -1,5 +1,5 @@
 /** Write availability: for how much of the observed time a cluster accepted writes. Pure. */
-import type { ClusterDerivation } from '#core/observe'
+import { ENTRY_FAILING, type ClusterDerivation } from '#core/observe'
 import { conditionOf, type Status } from '#core/observe/condition'
 
 export interface Span {
@@ -30,8 +30,10 @@ const STRAY_PRIMARY = ['advice.stop-old-primary', 'advice.keep-named-primary', '
 
 /** The errors that a working cluster gives to clients are not its downtime, and nor is a stray primary. */
 export function writeStateOf(shown: Status & Pick<ClusterDerivation, 'ownWrites' | 'issues'>): WriteState {
-  const status = { ...shown, writes: shown.ownWrites ?? shown.writes }
-  if (status.writes === 'accepted' && shown.issues.some(({ advice }) => STRAY_PRIMARY.includes(advice))) return 'up'
+  const { issues, ownWrites = shown.writes } = shown
+  const status = { ...shown, writes: ownWrites }
+  if (issues.some(({ code, clientsFailSinceMs }) => code === ENTRY_FAILING && clientsFailSinceMs)) return 'partial'
+  if (ownWrites === 'accepted' && issues.some(({ advice }) => STRAY_PRIMARY.includes(advice))) return 'up'
   const condition = conditionOf(status)
   if (condition === 'down') return 'down'
   if (condition === 'partly-down') return 'partial'

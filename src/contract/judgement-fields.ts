@@ -90,6 +90,19 @@ function periodMessage(sinceAtMs: number, untilAtMs: number, downtime: DurationB
   return message(boundsMessage(downtime).key === 'field.duration' ? 'field.period' : 'field.period.about', times)
 }
 
+function throughContent(
+  { address, aboutMs }: NonNullable<WriteImpact['through']>,
+  ofMembers: LocalizedMessage | null,
+): Content {
+  const members = ofMembers && messageText(ofMembers, JUDGEMENT_MESSAGES)
+  return {
+    value: message('field.duration.about', { forMs: aboutMs }),
+    detail: members
+      ? message('field.writes.through.members', { address, members })
+      : message('field.writes.through', { address }),
+  }
+}
+
 function writesContent(writes: WriteImpact, nowMs: number): Content {
   const { state, sinceMs, untilMs, downtime, isStartUnknown } = writes
   if (writes.isProvisional && state !== 'stopped') return { value: message('field.writes.reading') }
@@ -113,6 +126,7 @@ function writesContent(writes: WriteImpact, nowMs: number): Content {
           value: message('field.duration.at-least', { forMs: downtime.atLeastMs }),
           detail: message('field.writes.unproved'),
         }
+  if (writes.through) return throughContent(writes.through, downtime && figureMessage(downtime, writes.aboutMs))
   if (isStartUnknown && downtime !== null)
     return { value: message('field.duration.at-least', { forMs: downtime.atLeastMs }), ...since }
   const value = downtime === null ? message('field.writes.resumed') : figureMessage(downtime, writes.aboutMs)

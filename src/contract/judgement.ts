@@ -53,6 +53,8 @@ export interface WriteImpact {
   readonly downtime: DurationBounds | null
   /** The one figure for `downtime`. Absent if clients may have waited much longer, so that only the bound holds. */
   readonly aboutMs?: number
+  /** The outage as applications had it, if an entry point has failed for longer than the members. */
+  readonly through?: { readonly address: string; readonly aboutMs: number }
 }
 
 /** The best figure known: the former primary's own files outrank the polls. */

@@ -17,6 +17,7 @@ import type {
 } from './availability'
 import type { PlacementObservation, ShardObservation } from './shards'
 import type { ClientWrites } from './client-writes'
+import type { EntryReport } from './entry-points'
 import type { ConsumerGroupList } from './consumer-groups'
 import type { MemberLocation } from './location'
 import type { Manager } from './managers'
@@ -615,12 +616,16 @@ export interface NodeObservation extends Localized<'reason'> {
   readonly isSwitchingOver?: boolean
   /** When its server started, by the member's clock. */
   readonly startedAtMs?: number
+  /** What the server tells any client of itself, so that it is recognised behind an entry point. */
+  readonly serverKey?: string
   /** Reported by a leader: the latest promotions that the engine remembers, by the member's clock. Oldest first. */
   readonly promotions?: readonly { readonly memberId: string; readonly atMs: number; readonly isPlanned?: true }[]
   /** Added by the console to the observation of the member that its canary writes to. */
   readonly canary?: CanaryResult
   /** Added by the console to the observation of every member. */
   readonly routeFaults?: readonly RouteFault[]
+  /** Added by the console to the observation of every member. */
+  readonly entryPoints?: readonly EntryReport[]
   /** Added by the console, from the member's counters and log. */
   readonly clientWrites?: ClientWrites
   /** Added by `core/progress/`. */

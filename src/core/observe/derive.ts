@@ -26,6 +26,7 @@ import { buildDerivationState } from './advance-state'
 import { consoleBehindMessage, message } from './message-builders'
 import { withShortGapAsWarning } from './not-observed'
 import { withoutPlannedEffects } from './planned-stops'
+import { withEntryPoints } from './entry-points'
 import { withRouteFaults } from './route-faults'
 import { overviewWithShardTerms, withShardTerms } from './shards/summary'
 import { DEFAULT_THRESHOLDS } from './thresholds'
@@ -137,7 +138,8 @@ export function derive(
     ranking === null
       ? asCluster(deriveOnlyGroup(moment, asOfMs, thresholds, before))
       : deriveMultiGroup(ranking, asOfMs, thresholds, before)
-  const whole = withClientWrites(withUnfinishedOperation(withRouteFaults(derived, moment), moment), moment, thresholds)
+  const own = withUnfinishedOperation(withRouteFaults(derived, moment), moment)
+  const whole = withEntryPoints(withClientWrites(own, moment, thresholds), moment)
   const counts = moment.observations.flatMap(({ consumerGroups }) => consumerGroups?.total ?? [])
   const consumers = counts.length > 0 && { consumerGroups: counts.reduce((sum, each) => sum + each) }
   const issues = withoutPlannedEffects(withShortGapAsWarning(whole, before), moment, thresholds)

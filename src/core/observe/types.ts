@@ -1,6 +1,7 @@
 /** The results of deriving a ClusterMoment. The UI, alerts and the CLI show these and derive nothing themselves. */
 import type { Localized } from '../base'
 import type {
+  EntryReport,
   Blocker,
   EngineRuleCode,
   Epoch,
@@ -449,7 +450,8 @@ export interface ClusterDerivation extends Omit<GroupDerivation, 'groupId' | 'st
   readonly isDependencyAtRisk?: true
   /** The state is unknown although every member responds: its untested product shows no more. Alerts can resolve. */
   readonly isOpaque?: true
-  /** Set while `writes` is `partial` only for the errors of clients: what it would be without them. */
+  readonly entryPoints?: readonly EntryReport[]
+  /** Set while the errors of clients or an entry point decide `writes`: what it would be without them. */
   readonly ownWrites?: Writes
   /** Only slow writes keep `need` from being `well`. */
   readonly isOnlySlow?: true

@@ -49,6 +49,7 @@ const MEASUREMENTS = {
   isUntimed: ignored,
   latencyLimitMs: gauge,
   canary: { atMs: gauge, latencyMs: gauge },
+  entryPoints: { latencyMs: gauge },
   // A finding makes the observation suspect.
   clientWrites: ignored,
   progress: { committedAtMs: gauge, limits: { usage: { used: gauge } } },

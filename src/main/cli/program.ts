@@ -51,6 +51,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       anomalies: async () => (await import('./anomalies/command')).anomaliesCommand(),
       tune: async () => (await import('./managed/tune-command')).tuneCommand(),
       resolve: async () => (await import('./discovery/resolve-command')).resolveCommand(watcher),
+      entry: async () => (await import('./entry-command')).entryCommand(),
       site: async () => (await import('./site-command')).siteCommand(),
       serve: async () => (await import('./serve-command')).serveCommand(options, finish),
       mcp: async () => (await import('./mcp')).mcpCommand(options.version),

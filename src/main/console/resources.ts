@@ -4,6 +4,7 @@ import { receiverResource } from './alerting/health/receivers/resource'
 import { ruleResource } from './alerting/health/rule-resource'
 import { silenceResource } from './alerting/health/silence-resource'
 import { clusterResource } from './cluster-spec'
+import { entryResource } from './engines/entry-points/resource'
 import { functionResource } from './functions/resource'
 import type { Resource } from './platform/resources'
 import { acceptanceResource } from './readiness/acceptance-resource'
@@ -15,6 +16,7 @@ import { routeResource } from './traffic/routes/resource'
 
 export const RESOURCES: readonly Resource[] = [
   clusterResource,
+  entryResource,
   receiverResource,
   ruleResource,
   silenceResource,

@@ -4,6 +4,7 @@ import { LOCKED, type MissingSecrets, type secretsContract } from '#contract/sec
 import { english, fail, ok, textOf, type Result } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import { canaryCollection } from './engines/canary'
+import { entryResource } from './engines/entry-points/resource'
 import { prometheusCollection } from './engines/prometheus'
 import type { Modules } from './modules'
 import { operationSettingsCollection, type StoredSettings } from './operations/settings'
@@ -43,6 +44,7 @@ async function useOpenedStore(modules: Modules): Promise<Result<null, 'internal'
       replication: await reseal(entry.replication),
     })),
     rewrite(resources.of(canaryCollection), (entry) => withResealed(secrets, entry)),
+    rewrite(resources.of(entryResource), (entry) => withResealed(secrets, entry)),
     rewrite(resources.of(prometheusCollection), (entry) => withResealed(secrets, entry)),
   ])
   await hosts.prompts.retrySaved()

@@ -187,6 +187,7 @@ function joinModules(modules: Modules): void {
   engines.annotators.push(
     operations.settings.managers,
     engines.canaries,
+    engines.entryPoints,
     modules.diagnosis.clientErrors,
     engines.dependencies,
     modules.clusters.resolutions,

@@ -344,6 +344,7 @@ export function publicObservation(
       ...(derivation.consumerGroups !== undefined && publicConsumerGroups(consumerGroupsOf(moment, derivation))),
       ...(derivation.isReadOnly && { isReadOnly: true }),
       ...(dependency && { dependsOn: dependency }),
+      ...(derivation.entryPoints && { entryPoints: derivation.entryPoints }),
       ...(manager && { manager }),
       ...(untested && { untested }),
     },

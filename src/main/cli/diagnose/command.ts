@@ -62,6 +62,7 @@ export function diagnoseCommand({ environment, simulator, write, version }: Opti
       '--hosts <names>',
       'the SSH hosts on which Quorate may look for members and read their logs, such as db1,db2,db3; local:// is this machine',
     )
+    .option('--through <address>', 'also check this HOST:PORT, through which applications reach the primary')
     .option('--config <file>', 'the configuration file that declares the cluster, if `quorate serve` is not running')
     .option(
       '--since <time>',

@@ -38,6 +38,11 @@ async function examine(request: LiveRequest, calls: Calls, clusterId: string, is
     const ofHosts = hosts.names.length > 0 ? await allowHosts(calls, clusterId, hosts) : []
     return [...ofHosts, ...(await calls.call('incidents.catchUp', { clusterId, sinceMs }, PATIENTLY)).unread]
   }
+  const { through: address } = request.context.flags
+  if (address !== undefined) {
+    const cluster = (await calls.call('clusters.list', {})).find(({ id }) => id === clusterId)?.name
+    await calls.call('resources.add', { kind: 'entry', spec: { cluster, address, name: `--through ${address}` } })
+  }
   progress('Finding the members and their logs')
   const unread = await (isStored ? readPast() : readAndWatch(calls, clusterId, readPast, { watchMs, progress }))
   return report(request, calls, { clusterId, sinceMs, isStored, isUnattached, unread })
@@ -75,7 +80,8 @@ async function examineNamed(request: LiveRequest, name: string): Promise<Outcome
     abort('not-found', found.error.message, 'If a configuration file declares the cluster, add --config FILE.')
   if (!found.ok) abort(found.error.code, found.error.message, `${found.error.hint ?? ''} ${USE_AN_ADDRESS}`)
   const { id: clusterId, name: fullName, isDeclared } = found.value
-  if (!isEmbedded && hosts.names.length === 0) return examine(request, context, clusterId, true)
+  const needsOwnConsole = hosts.names.length > 0 || context.flags.through !== undefined
+  if (!isEmbedded && !needsOwnConsole) return examine(request, context, clusterId, true)
   const { configFile } = await context.call('system.status', {})
   if (isDeclared && configFile !== undefined) return examineDeclared(request, fullName, configFile)
   const { services } = await context.call('operations.settings', { clusterId })

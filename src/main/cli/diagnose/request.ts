@@ -18,6 +18,7 @@ import type { TargetFlags } from '../target'
 export interface DiagnoseFlags extends TargetFlags {
   readonly hosts?: string
   readonly config?: string
+  readonly through?: string
   readonly since?: string
   readonly for: string
   readonly save?: string

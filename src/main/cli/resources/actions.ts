@@ -33,7 +33,7 @@ function withItem(text: string, item: SavedResource): Outcome {
   return keys === undefined ? outcome : { ...outcome, stderr }
 }
 
-function done(verb: string, saved: SavedResource): Outcome {
+export function done(verb: string, saved: SavedResource): Outcome {
   const sentence = oneLine(`${verb} the ${saved.kind} ${saved.name}.`)
   const shown = withItem(saved.issued ?? sentence, saved)
   const notes = saved.notes?.map((each) => `! ${oneLine(english(each))}\n`).join('')

@@ -24,6 +24,7 @@ const isStoppedOnPurpose = ({ paused }: ClusterInfo, { moment }: ClusterView): b
 const isPolled = ({ moment: { expected, observations }, derivation }: ClusterView): boolean =>
   expected.length > 0 &&
   derivation.state !== 'starting' &&
+  !derivation.entryPoints?.some(({ result }) => result === 'unchecked') &&
   expected.every(({ id }) => observations.some(({ nodeId }) => nodeId === id))
 
 /** Observations carry the state of the cluster's dependency, which is unknown until that has been polled too. */

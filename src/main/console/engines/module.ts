@@ -1,7 +1,7 @@
 /** Attaches clusters of other engines, and polls the members of all clusters. */
 import type { EngineMetric } from '#contract/engines'
 import { t, TextError } from '#core/base'
-import type { NodeObservation, ProgressFacts } from '#core/observation'
+import type { ClusterMoment, NodeObservation, ProgressFacts } from '#core/observation'
 import { createTopic } from '#wire/topic'
 import { consoleEvent } from '../clusters'
 import { annotated, type Annotator } from '../clusters/annotator'
@@ -26,6 +26,7 @@ import { containerHandlers } from './containers/handlers'
 import { inspect, type Inspection } from './control'
 import { Dependencies, dependencyCollection } from './dependencies'
 import type { Engine } from './engine'
+import { EntryPoints } from './entry-points'
 import { registerWithGate } from './fleet'
 import { hostAccessHandlers } from './host-access'
 import { OVERLOAD_TIMEOUT_FACTOR } from './polling/console-load'
@@ -54,6 +55,7 @@ export class EnginesModule implements Module {
   /** The id of a cluster whose connection settings or credentials have changed. */
   readonly reconnected = createTopic<string>()
   readonly canaries: Canaries
+  readonly entryPoints: EntryPoints
   readonly dependencies: Dependencies
   readonly prometheus: Prometheus
   readonly engines: Engines
@@ -72,10 +74,24 @@ export class EnginesModule implements Module {
     const attached: Engines['attached'] = (clusterId) => this.engines.attached(clusterId)
     const targetOf: Engines['targetOf'] = (clusterId) => this.engines.targetOf(clusterId)
     const startedAtMs = Math.round(nowMs())
+    function lastMomentOf(clusterId: string): ClusterMoment | null {
+      const last = recorder.history?.moment(clusterId, startedAtMs)
+      return last?.ok ? last.value : null
+    }
     this.#modules = modules
     this.#confirmedDown = new ConfirmedDown({ hosts: hosts.members, observedOf: (id) => attached(id)?.observed })
     this.annotators.push(new EndedContainers(hosts.members), this.#confirmedDown)
     this.canaries = new Canaries({ ...options, attached, viewOf: live.view, stored: resources.of(canaryCollection) })
+    this.entryPoints = new EntryPoints({
+      ...options,
+      resources,
+      tunnels,
+      attached,
+      lastMomentOf,
+      viewOf: live.view,
+      isImpaired: clusters.sight.isImpaired,
+      onChange: live.wake,
+    })
     this.dependencies = new Dependencies({
       attached,
       clusters: registry,
@@ -113,13 +129,9 @@ export class EnginesModule implements Module {
       kubernetes,
       daemons,
       isStarved: clusters.sight.isStarved,
-      hadCertificates: (clusterId) => {
-        const last = recorder.history?.moment(clusterId, startedAtMs)
-        return (
-          last?.ok === true &&
-          last.value.observations.some(({ vitals }) => Number.isFinite(vitals?.['certificate-ends-at']))
-        )
-      },
+      hadCertificates: (clusterId) =>
+        lastMomentOf(clusterId)?.observations.some(({ vitals }) => Number.isFinite(vitals?.['certificate-ends-at'])) ===
+        true,
       paceOf: clusters.paceOf,
       onSuspicion: live.wake,
       onPoll: (observation, facts) => this.polls.publish({ observation, facts }),
@@ -198,6 +210,7 @@ export class EnginesModule implements Module {
   onUpdate(update: ClusterUpdate): void {
     // A console opened for a single command sends no canary writes.
     if (!runsForCommand(this.#modules.platform.options.mode)) this.canaries.observe(update)
+    this.entryPoints.observe(update)
     // Its store may be the cause of a cluster's trouble.
     const storeId = isHealthy(update.derivation) ? null : this.dependencies.dependencyOf(update.moment.clusterId)
     if (storeId !== null) this.#modules.clusters.live.wake(storeId)
@@ -295,6 +308,7 @@ export class EnginesModule implements Module {
     clusters.cadence.demands.push(this.hooks.isOperating, (clusterId) => this.dependencies.hasTroubledStore(clusterId))
     if (!runsForCommand(platform.options.mode))
       clusters.ticks.subscribe(() => this.canaries.tick(clusters.live.lastPublishedView))
+    clusters.ticks.subscribe(() => this.entryPoints.tick(clusters.live.lastPublishedView))
     clusters.hooks.loaded.register(() => this.loaded())
     clusters.hooks.trafficOf.register((kind) => engineOf({ engine: kind })?.terms?.traffic?.metric)
     clusters.hooks.intervalMsMin.register((kind) => engineOf({ engine: kind })?.intervalMsMin ?? 0)

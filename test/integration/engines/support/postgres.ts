@@ -108,13 +108,13 @@ export class PostgresCluster {
   }
 
   /**
-   * Starts PgBouncer in transaction mode, as the process `pooler`. It reaches p1 by its UNIX socket. Returns its
+   * Starts PgBouncer in transaction mode, as the process `name`. It reaches p1 by its UNIX socket. Returns its
    * endpoint. `more` are further lines of its settings.
    */
-  async startPooler(more: readonly string[] = []): Promise<string> {
+  async startPooler(more: readonly string[] = [], name = 'pooler'): Promise<string> {
     const [port = 0] = await freePorts(1)
     const settings = this.servers.file(
-      'pgbouncer.ini',
+      `${name}.ini`,
       [
         '[databases]',
         `postgres = host=${this.servers.directory} port=${this.port('p1')}`,
@@ -129,8 +129,8 @@ export class PostgresCluster {
         '',
       ].join('\n'),
     )
-    this.servers.start('pooler', ['pgbouncer', settings])
-    await until('the pooler to listen', PATIENCE_MS, () => this.servers.logOf('pooler').includes('process up'))
+    this.servers.start(name, ['pgbouncer', settings])
+    await until('the pooler to listen', PATIENCE_MS, () => this.servers.logOf(name).includes('process up'))
     return `127.0.0.1:${port}`
   }
 

@@ -103,6 +103,10 @@ const writeStop = v.object({
 })
 export type WriteStop = v.InferOutput<typeof writeStop>
 
+/** An entry point worked at `afterMs`, and failed from `sinceMs` until `untilMs`, which is null while it does. */
+const entryStop = v.object({ address: v.string(), afterMs: number, sinceMs: number, untilMs: v.nullable(number) })
+export type EntryStop = v.InferOutput<typeof entryStop>
+
 /** What happened in a gap in observation. `Episode` documents the fields; the kind `fault` is a running member's. */
 const past = v.object({
   gap: gapSchema,
@@ -152,6 +156,7 @@ export const accountSchema = v.object({
   times: number,
   /** Oldest first. Later evidence narrows one or adds one. */
   stops: v.array(writeStop),
+  entryStops: v.exactOptional(v.array(entryStop)),
   outcome: v.nullable(sentence),
   laterOutcomes: v.exactOptional(v.array(sentence)),
   /** The number of groups in which writes stopped, according to the outcome. */

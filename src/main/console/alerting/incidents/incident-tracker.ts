@@ -252,6 +252,7 @@ export class IncidentTracker {
     this.sightedAtMs = atMs
     for (const { record } of this.open()) {
       endOutage(record, lastStepMs)
+      for (const stop of record.entryStops ?? []) stop.untilMs ??= lastStepMs
       if (record.graveAtMs !== undefined) record.graveAtMs += forMs
       record.unseenMs += forMs
       addPart(record, { atMs: lastStepMs, kind: 'unseen', sentence: incidentMessage('incident.unseen', { forMs }) })

@@ -2,6 +2,7 @@
 import { CONFIRMED_FOR_MS, ownWritesOf, StopWatch, waitingSinceMs } from '#core/observe'
 import type { WriteStop } from './account'
 import type { TrackedIncident } from './correlation'
+import { recordEntryStops } from './entry-stops'
 import type { IncidentRecord } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
 import { asSeenBy } from './lost-sight'
@@ -100,6 +101,7 @@ export class StopTracker {
     this.#watch.step(snapshot.moment, snapshot.derivation)
     for (const incident of incidents) {
       const { record } = incident
+      if (record.untilMs === null) recordEntryStops(incident, snapshot)
       if (record.untilMs === null) followWrites(incident, snapshot)
       if (record.untilMs === null && workedAtMs !== null) record.workedAtMs = workedAtMs
       for (const stop of polledStopsOf(record))

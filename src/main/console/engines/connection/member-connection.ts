@@ -144,10 +144,10 @@ export class MemberConnection {
     )
   }
 
-  /** Opens a connection to another host over the same route. It closes with this one at the latest. */
-  openSibling(endpoint: string): MemberConnection {
+  /** Opens another connection over the same route. It closes with this one at the latest. */
+  openSibling(endpoint: string, changes: Partial<ConnectionConfig> = {}): MemberConnection {
     const tunnel = this.access.tunnels?.open(splitEndpoint(endpoint)) ?? null
-    const other = new MemberConnection(endpoint, { ...this.access, tunnel })
+    const other = new MemberConnection(endpoint, { ...this.access, ...changes, tunnel })
     if (tunnel !== null) other.#register(tunnel)
     other.#register({ close: () => void this.#resources.delete(other) })
     return this.#register(other)

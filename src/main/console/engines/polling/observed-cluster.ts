@@ -216,6 +216,11 @@ export class ObservedCluster {
       : null
   }
 
+  /** How its members are reached, with the passwords. */
+  get access(): Pick<ObservedClusterOptions, 'tls' | 'tunnels' | 'target'> {
+    return this.#options
+  }
+
   /** Returns the pod of a member behind port-forward, whether it responds or not. Null if none is known. */
   podOf(nodeId: string): PodReference | null {
     return podAtEndpoint(this.#options.tunnels, this.expected.find(({ id }) => id === nodeId)?.endpoint ?? '')

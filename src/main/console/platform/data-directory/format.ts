@@ -32,6 +32,7 @@ export const DOCUMENTS = [
   'dependencies.json',
   'detached.json',
   'discovery.json',
+  'entries.json',
   'functions.json',
   'ha.json',
   'maintenance.json',

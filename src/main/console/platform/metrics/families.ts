@@ -4,6 +4,7 @@ import { HA_ROLES, type HaStatus } from '#contract/ha'
 import type { AlertState } from '#contract/health'
 import {
   currentUntilMs,
+  isEntryFault,
   isUnknown,
   knownOr,
   MEMBER_METRIC_NAMES,
@@ -204,6 +205,15 @@ const FAMILIES: readonly (readonly [name: string, help: string, read: Read])[] =
     'cluster_writes',
     '1 for the current write availability of the cluster.',
     ({ now }) => (now === null ? [] : oneOf('writes', ['accepted', 'partial', 'refused', 'unknown'], now.writes)),
+  ],
+  [
+    'cluster_entry_works',
+    '1 if an entry point reaches the right member, 0 if it fails, hangs or reaches another.',
+    ({ now }) =>
+      now?.entryPoints?.map(({ name, to, result }) => [
+        { entry: name, to },
+        result === 'right' || (isEntryFault(result) ? false : null),
+      ]) ?? [],
   ],
   [
     'cluster_can_lose_members',

@@ -2,6 +2,7 @@ import { t, type Text } from '#core/base'
 
 const SUBJECTS: Readonly<Record<string, (name: string) => Text>> = {
   cluster: (name) => t`The cluster ${name}`,
+  entry: (name) => t`The entry point ${name}`,
   function: (name) => t`The function ${name}`,
   receiver: (name) => t`The receiver ${name}`,
   route: (name) => t`The route ${name}`,

@@ -7,6 +7,7 @@ import { RUN_STATES, STEP_STATUSES } from '#contract/plans'
 import { resultCheckSchema } from '#contract/result-check'
 import { anonymize, treated } from './anonymize'
 import {
+  address,
   all,
   clusterName,
   code,
@@ -69,7 +70,11 @@ const judgement = fields(
         ...all(optionalTime, 'sinceMs', 'untilMs'),
         downtime: v.nullable(fields(all(number, 'atLeastMs', 'atMostMs'))),
       },
-      { ...all(flag, 'isStartUnknown', 'isProvisional'), aboutMs: number },
+      {
+        ...all(flag, 'isStartUnknown', 'isProvisional'),
+        aboutMs: number,
+        through: fields({ address, aboutMs: number }),
+      },
     ),
     lostWrites: v.nullable(
       fields(

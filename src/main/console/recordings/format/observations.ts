@@ -269,6 +269,21 @@ export const observation = fields(
     peerStatus: v.record(id, code),
     canary: fields({ outcome: code, atMs: time }, { latencyMs: number, error: text, localized }),
     clientWrites,
+    entryPoints: v.array(
+      fields(
+        { name: address, address, ...all(code, 'to', 'result'), sinceMs: time },
+        {
+          memberId: id,
+          latencyMs: number,
+          rightAtMs: time,
+          error: text,
+          localized,
+          arePoolsRead: flag,
+          queue: fields({ pool: name, count: number }),
+        },
+      ),
+    ),
+    serverKey: dropped(text),
     routeFaults: v.array(fields({ name, kind: code }, { member })),
     progress,
     joining: fields({ stage: code }, { ...all(number, 'copiedBytes', 'totalBytes'), isUnconfirmed: flag }),

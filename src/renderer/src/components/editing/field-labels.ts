@@ -74,6 +74,7 @@ export const FIELD_LABELS: ByScope = {
     binDir: t`Program directory`,
     runAs: t`System user`,
   },
+  entry: { to: t`Should reach`, database: t`Database` },
   members: {
     name: t.context('resources')`Member`,
     host: t`Host`,
@@ -144,6 +145,9 @@ export const FIELD_HINTS: ByScope = {
   cluster: {
     address: t`Do not include a password. Separate several members with commas.`,
     manager: t`Enter the manager’s name, “none” or “auto”.`,
+  },
+  entry: {
+    address: t`The host and port that your applications use. Quorate will send it the monitoring login, unless you enter another.`,
   },
   route: { listen: t`A port, or an IP address and a port.`, maxLag: t`For example, 5s, 16MB or 1000entries.` },
   service: {

@@ -36,6 +36,7 @@ export const LAYOUTS: Readonly<Record<string, Layout>> = {
       'prometheus',
     ],
   },
+  entry: { main: ['to', 'database'], fixed: ['name', 'cluster'], isAlwaysEnabled: true },
   receiver: { main: ['name', 'clusters', 'severity'] },
   route: { main: ['to'], fixed: ['name'], confirmsDisable: true },
   service: { main: ['tags', 'check'], fixed: ['name'], confirmsDisable: true },

@@ -19,6 +19,7 @@ import ClusterCanvas from '../../ui/drawing/ClusterCanvas.vue'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
 import { useElementSize } from '../../ui/drawing/element-size'
 import { tr } from '../../ui/i18n'
+import AddEntry from './AddEntry.vue'
 import Diagram from './Diagram.vue'
 import LinkDetail from './LinkDetail.vue'
 import { searchMembers } from './model'
@@ -142,6 +143,7 @@ useKeys(
             { value: 'tables', text: tr.context('topology')`Tables` },
           ]"
         />
+        <AddEntry :cluster-id="clusterId" />
         <template v-if="hasSearch">
           <TextInput
             ref="search"

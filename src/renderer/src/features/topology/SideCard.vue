@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Something that stands beside the members: a route, the store or the watchers. The slot is its first line. */
+/** Stands beside the members: an entry point, a route, the store or the watchers. The slot is its first line. */
 import type { Field } from '#contract/state-fields'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import type { Card } from './useCards'
@@ -13,6 +13,7 @@ defineEmits<{ select: [nodeId: string] }>()
     <h2>{{ heading }}</h2>
     <div class="box">
       <p v-if="$slots['default']" class="line first"><slot /></p>
+      <div v-if="$slots['details']"><slot name="details" /></div>
       <ul v-if="members?.length">
         <li v-for="{ id, name, condition, state, role, isWatcher, leads } of members" :key="id">
           <button type="button" class="line" @click="$emit('select', id)">

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /**
- * Surrounds the diagram with the routes, the open incidents, the store and the watchers. What is absent takes no space.
+ * Surrounds the diagram with entry points, routes, open incidents, the store and the watchers. What is absent takes
+ * no space.
  */
 import { computed, useTemplateRef } from 'vue'
 import { useClusterMoment, useClusters, useDerivation, useTime } from '../../composables'
@@ -9,13 +10,14 @@ import { rowIn } from '../../composables/incidents/rows'
 import { useIncidentRows } from '../../composables/incidents/useIncidentRows'
 import { useClusterRoutes } from '../../composables/state/useClusterRoutes'
 import { useTerms } from '../../composables/state/useTerms'
+import EntryCards from './EntryCards.vue'
 import OpenIncidents from './OpenIncidents.vue'
 import PlannedStops from './PlannedStops.vue'
 import RouteCards from './RouteCards.vue'
 import SideCard from './SideCard.vue'
 import StoreCard from './StoreCard.vue'
 import type { Card } from './useCards'
-import { usePointer } from './usePointer'
+import { usePointers } from './usePointers'
 
 const props = defineProps<{
   clusterId: string
@@ -42,15 +44,17 @@ const lockHolder = computed(() =>
     .map(props.nameOf)
     .join(', '),
 )
+const entries = computed(() => derivation.value?.entryPoints ?? [])
 const columns = computed(() => {
+  const hasWaysIn = entries.value.length + routes.value.length > 0
   const own =
     incidents.value.length + stopped.value.length > 0
       ? PX.incidents
       : storeId.value || props.watchers.length > 0
         ? PX.column
         : 0
-  const left = routes.value.length > 0 && props.width - own - PX.column - 2 * PX.gap >= PX.diagram ? PX.column : 0
-  const right = own || (routes.value.length > 0 && left === 0 ? PX.column : 0)
+  const left = hasWaysIn && props.width - own - PX.column - 2 * PX.gap >= PX.diagram ? PX.column : 0
+  const right = own || (hasWaysIn && left === 0 ? PX.column : 0)
   const middle = props.width - (left && left + PX.gap) - (right && right + PX.gap)
   return middle < PX.diagramMin ? { left, right: right && props.width, middle: props.width } : { left, right, middle }
 })
@@ -68,13 +72,22 @@ const culpritId = computed(() => {
   const member = incident.judgement.nextStep?.member
   return incident.nodeIds.length === 1 ? incident.nodeIds[0] : incident.nodeIds.find((id) => id === member?.nodeId)
 })
-const pointer = usePointer(useTemplateRef<HTMLElement>('root'), () => culpritId.value)
+const root = useTemplateRef<HTMLElement>('root')
+const pointers = usePointers(root, () =>
+  culpritId.value === undefined ? [] : [{ from: '[data-incident] header', nodeId: culpritId.value }],
+)
+const arrows = usePointers(root, () =>
+  entries.value.flatMap(({ name, memberId: nodeId }) =>
+    nodeId === undefined ? [] : { from: `[data-entry="${CSS.escape(name)}"] .first`, nodeId },
+  ),
+)
 </script>
 
 <template>
   <div ref="root" class="stage" :style="{ gap: `${PX.gap}px` }">
     <div v-if="columns.left" class="column" :style="{ width: `${columns.left}px` }">
       <RouteCards :routes="routes" />
+      <EntryCards v-if="derivation" :cluster-id="clusterId" :derivation="derivation" />
     </div>
     <slot :width="columns.middle" :routed-to="routedTo" />
     <div
@@ -85,6 +98,7 @@ const pointer = usePointer(useTemplateRef<HTMLElement>('root'), () => culpritId.
       <OpenIncidents :cluster-id="clusterId" :rows="incidents" />
       <PlannedStops :cluster-id="clusterId" :nodes="stopped" />
       <RouteCards v-if="!columns.left" :routes="routes" />
+      <EntryCards v-if="!columns.left && derivation" :cluster-id="clusterId" :derivation="derivation" />
       <StoreCard v-if="storeId" :key="storeId" :cluster-id="storeId" :lock-holder="lockHolder" />
       <SideCard
         v-if="watchers.length > 0"
@@ -93,9 +107,13 @@ const pointer = usePointer(useTemplateRef<HTMLElement>('root'), () => culpritId.
         @select="$emit('select', $event)"
       />
     </div>
-    <svg v-if="pointer" class="pointer" aria-hidden="true">
+    <svg v-if="pointers.length + arrows.length > 0" class="pointer" aria-hidden="true">
       <marker id="pointer-end" overflow="visible"><circle r="2.5" /></marker>
-      <path :d="pointer" marker-end="url(#pointer-end)" />
+      <marker id="arrow-end" overflow="visible" orient="auto" markerUnits="userSpaceOnUse">
+        <polygon points="0,0 -9,-4.5 -9,4.5" />
+      </marker>
+      <path v-for="path of pointers" :key="path" class="dotted" :d="path" marker-end="url(#pointer-end)" />
+      <path v-for="path of arrows" :key="path" :d="path" marker-end="url(#arrow-end)" />
     </svg>
   </div>
 </template>
@@ -127,6 +145,8 @@ const pointer = usePointer(useTemplateRef<HTMLElement>('root'), () => culpritId.
   fill: none;
   stroke: var(--text-2);
   stroke-width: 1.4;
+}
+.dotted {
   stroke-dasharray: 1 3;
   stroke-linecap: round;
 }

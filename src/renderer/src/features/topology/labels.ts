@@ -55,6 +55,12 @@ export const TOPOLOGY_PATH_LABELS = {
   simulated: t`simulated`,
 }
 
+export const TOPOLOGY_ENTRY_LABELS = {
+  primary: t`Entry point for writes`,
+  replica: t`Entry point for reads`,
+  any: t`Entry point to any member`,
+}
+
 export const TOPOLOGY_ROUTE_LABELS = {
   primary: t`Route for writes`,
   replica: t`Route for reads`,

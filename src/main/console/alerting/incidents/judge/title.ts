@@ -6,6 +6,7 @@ import { JUDGEMENT_MESSAGES, judgementMessage as message, type JudgementKey } fr
 import { listedNames, type Text } from '#core/base'
 import {
   CLIENT_WRITES_FAILING,
+  ENTRY_FAILING,
   formatBytes,
   isEngineRule,
   message as anyMessage,
@@ -215,6 +216,7 @@ type Duration = Readonly<{ forMs: number; bound: '' | '≤' | '≥' }>
 
 /** The estimate, or the upper bound where clients may have waited much longer. Null if it is too short to matter. */
 function durationOf(record: Account, { writes }: Effects): Duration | null {
+  if (writes.through && writes.state === 'resumed') return { forMs: writes.through.aboutMs, bound: '' }
   if (writes.downtime === null || writes.isProvisional) return null
   const { atLeastMs, atMostMs } = writes.downtime
   // Without a known start and end, the field shows the lower bound alone.
@@ -242,6 +244,22 @@ function lockTitles({ facts }: Account, duration: Duration | null): LocalizedMes
     ...(name ? blockers.map((blocker) => message('title.blocked.table', { table: name, blocker })) : []),
     ...blockers.map((blocker) => message('title.blocked', { blocker })),
   ].map((each) => (duration === null ? each : message('title.lasted', { text: textOf(each), ...duration })))
+}
+
+/** An entry point is the subject while nothing else stops writes, and afterwards if nothing else has. */
+function entryTitles({ head, facts, entryStops }: Account, { writes }: Effects): LocalizedMessage[] {
+  const present = facts?.symptoms.find(({ code }) => code === ENTRY_FAILING)
+  const isSubject = head.cause === ENTRY_FAILING || (present && writes.state === 'stopped')
+  const { address } = (present ?? head.sentence).parameters
+  if (!isSubject || address === undefined) return []
+  const key = entryStops?.some((each) => each.address === address) ? 'title.entry.writes' : 'title.entry'
+  const forMs = writes.through?.aboutMs
+  if (present) return [message(key, { address }), message('title.entry.unnamed')]
+  return [
+    ...(forMs === undefined ? [] : [message('title.entry.writes.lasted', { address, forMs })]),
+    message('title.entry.over', { address }),
+    message('title.entry.unnamed'),
+  ]
 }
 
 function failoverTitles(
@@ -286,8 +304,8 @@ function titlesOf(record: Account, effects: Effects): LocalizedMessage[] {
   const split = facts?.symptoms.find(({ code }) => code === 'two-primaries')
   if (split) return namingsOf(record, split.nodeIds).map((names) => message('title.split', { names }))
   const [duration, isStopped] = [durationOf(record, effects), writes.state === 'stopped']
-  const failovers = isStopped ? [] : failoverTitles(record, effects, duration)
-  if (failovers.length > 0) return failovers
+  const foremost = [...entryTitles(record, effects), ...(isStopped ? [] : failoverTitles(record, effects, duration))]
+  if (foremost.length > 0) return foremost
   if (isStopped && facts?.symptoms.some(({ code }) => code === 'data-lost'))
     return [pair(message('title.lost'), message('title.stopped'))]
   const isLocked = isStopped

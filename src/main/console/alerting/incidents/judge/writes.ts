@@ -3,6 +3,7 @@ import type { CauseLink } from '#contract/diagnosis'
 import type { Proof, WriteImpact } from '#contract/judgement'
 import { causeByKind } from '#core/observe/causes'
 import type { Account, WriteStop } from '../account'
+import { worstEntryOf } from '../entry-stops'
 import { INCIDENT_LIMITS } from '../limits'
 import {
   downtimeOf,
@@ -74,6 +75,7 @@ function writesOf(account: Account, chain: readonly CauseLink[]): WriteImpact {
   const aboutMs = estimateOf(account, downtime)
   const toleranceMs = Math.max(TOLERANCE.ms, TOLERANCE.share * aboutMs)
   const hasFigure = aboutMs > 0 && downtime && downtime.atMostMs - aboutMs <= toleranceMs
+  const through = worstEntryOf(account, aboutMs)
   return {
     state,
     isPartial: others.length > 0 ? others.every(({ isPartial }) => isPartial) : stoppedGroups !== undefined,
@@ -81,6 +83,7 @@ function writesOf(account: Account, chain: readonly CauseLink[]): WriteImpact {
     untilMs: (polled.length > 0 ? polled.at(-1)?.acceptedAtMs : logged?.untilMs) ?? null,
     downtime,
     ...(hasFigure && { aboutMs }),
+    ...(through && { through }),
     ...(isStartUnknown(account, logged) && { isStartUnknown: true }),
     ...(past && account.untilMs === null && isReading && { isProvisional: true }),
   }
@@ -120,6 +123,6 @@ function proofsInPolls(account: Account, { state }: WriteImpact): Proof[] {
 export function claimWrites(account: Account, chain: readonly CauseLink[]): Claim<WriteImpact> {
   const writes = writesOf(account, chain)
   const proofs = [...proofsInLogs(account, chain), ...proofsInPolls(account, writes)]
-  const { aboutMs: _aboutMs, ...unmeasured } = writes
+  const { aboutMs: _aboutMs, through: _through, ...unmeasured } = writes
   return new Claim<WriteImpact>(writes, proofs, { ...unmeasured, state: 'unknown', downtime: null })
 }

@@ -13,6 +13,7 @@ import { missingPrivilegeError, versionTooOldError, connectionError, DriverError
 import { isVersionAtLeast } from '../../versions'
 import { ActivityTracker } from '../mysql-family/activity'
 import { canaryOf } from '../mysql-family/canary'
+import { entryProbeOf } from '../mysql-family/entry-probe'
 import {
   clockSchema,
   commitLockTestSql,
@@ -328,3 +329,4 @@ class MariadbSession implements Session {
 
 export const { connect, testConnection } = createSessionDriver(MARIADB, (connection) => new MariadbSession(connection))
 export const openCanary = canaryOf(MARIADB_DIALECT)
+export const entryProbe = entryProbeOf(MARIADB_DIALECT)

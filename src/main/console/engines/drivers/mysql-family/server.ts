@@ -75,6 +75,9 @@ type ModeSpecificFields = Pick<
 /** Connection usage below this fraction is not reported: it changes with every poll. */
 const CONNECTION_USAGE_MIN = 0.25
 
+export const serverKeyOf = ({ hostname, port }: Pick<CommonStatus, 'hostname' | 'port'>): string =>
+  `${hostname}:${port}`
+
 export function buildServerObservation(
   server: CommonStatus,
   { engineId, endpoint, clock, certificateEndsAtMs, rates }: PollContext,
@@ -90,6 +93,7 @@ export function buildServerObservation(
     ...fields,
     rttMs: clock.rttMs,
     ...startedAt(clock.value - (server.uptime ?? Number.NaN)),
+    serverKey: serverKeyOf(server),
     ...(Object.keys(peerStatus).length > 0 && { peerStatus }),
     readings: [
       ...fields.readings,

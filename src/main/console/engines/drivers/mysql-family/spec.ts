@@ -58,6 +58,7 @@ export const SPEC: EngineSpec = {
   canaryTarget: CANARY_TABLE,
   sharedRules: [
     'client-writes-failing',
+    'entry-failing',
     'writes-slow',
     'quorum-lost',
     'no-leader',

@@ -4,6 +4,7 @@ import { targetOfDraft } from '#contract/attaching'
 import { t, TextError, textOf, type Text } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { intercept } from '#console/platform/seam'
+import type { EntryProbe } from '../../connection/entry-probe'
 import type { ConnectionConfig, PollResult, CanaryConnection, Driver, MemberClient } from '../../engine'
 import { MemberConnection } from '../../connection/member-connection'
 import type { KnownMember } from '../../polling/membership'
@@ -143,4 +144,10 @@ export const openCanary: NonNullable<Driver['openCanary']> = async (
       tunnel?.close()
     },
   }
+}
+
+export const entryProbe: Required<EntryProbe> = {
+  accessOf: async (access) => ({ ...access, ...(await databaseAccess(access, access.auth)) }),
+  identify: async (transport) => (await driver()).entryProbe.identify(transport),
+  readPools: async (transport) => (await driver()).entryProbe.readPools(transport),
 }

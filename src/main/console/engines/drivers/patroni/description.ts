@@ -47,6 +47,7 @@ export const PATRONI: EngineSpec = {
   rules: [...RULES, ...DATABASE_RULES.filter(({ code }) => !NOT_UNDER_PATRONI.includes(code))],
   sharedRules: [
     'client-writes-failing',
+    'entry-failing',
     'writes-slow',
     'quorum-lost',
     'no-leader',

@@ -7,7 +7,7 @@ import { failedStep, passedStep, tlsStep } from '../../connection/transport'
 import { databaseAccess, DatabaseConnection } from './database'
 import { apiDriver, PatroniMember } from './member'
 
-export { openCanary } from './database'
+export { entryProbe, openCanary } from './database'
 
 export const connect: Driver['connect'] = (endpoint, access) => new PatroniMember(endpoint, access)
 

@@ -331,6 +331,7 @@ export function buildMemberResponse(result: ApiPollResult): MemberResponse {
       groups: [group],
       ...locationFromTags(own.tags),
       ...startedAt(Date.parse(own.postmaster_start_time ?? '') / 1_000),
+      ...(own.postmaster_start_time && { serverKey: String(Date.parse(own.postmaster_start_time)) }),
       readings: readingsOf(result, group),
       extras: extrasOf(result),
       metrics: metricsOf(result),

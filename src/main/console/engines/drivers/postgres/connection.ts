@@ -138,7 +138,7 @@ async function openSocket(transport: MemberConnection, attempt: Attempt): Promis
 }
 
 const userOf = ({ access }: MemberConnection): string => access.auth?.user ?? DEFAULTS.user
-const databaseOf = ({ access }: MemberConnection): string => access.options?.['database'] || DEFAULTS.database
+export const databaseOf = ({ access }: MemberConnection): string => access.options?.['database'] || DEFAULTS.database
 export const quoted = (name: string): string => (/^[a-z_][a-z0-9_]*$/.test(name) ? name : pg.escapeIdentifier(name))
 
 export const missingPgMonitorError = (transport: MemberConnection): ConnectionError =>

@@ -40,6 +40,7 @@ export const POSTGRES: EngineSpec = {
   canaryTarget: CANARY_TABLE,
   sharedRules: [
     'client-writes-failing',
+    'entry-failing',
     'writes-slow',
     'quorum-lost',
     'no-leader',

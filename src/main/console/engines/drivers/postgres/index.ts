@@ -14,3 +14,4 @@ export const connect: Driver['connect'] = (endpoint, access) => driverFor(access
 export const testConnection: Driver['testConnection'] = (endpoint, access, ...rest) =>
   driverFor(access).testConnection(endpoint, access, ...rest)
 export { openCanary } from './canary'
+export { entryProbe } from './entry-probe'

@@ -246,6 +246,7 @@ export function buildMemberResponse(
     report: buildObservation({
       ...measured,
       ...startedAt(Number(status.startedAt) / 1e6),
+      serverKey: String(BigInt(status.startedAt) / 1_000n),
       groups: [{ ...groupOf(status, self, leaderId, downstreams), ...writes.verdict }],
       storage: { usedBytes, inUseBytes: NOT_REPORTED, quotaBytes: unknown('not-supported') },
       clientAddress: poll.endpoint,

@@ -12,5 +12,10 @@ const READS: SqlReads = {
   ),
 }
 
+/** PgBouncer's own database has no transactions. */
+export const POOLER_READS = { databases: 'SHOW DATABASES', pools: 'SHOW POOLS' }
+
 /** True for queries in a read-only transaction. Every poll sends the same ones. */
-export const isRead = memoized((sql): boolean => sql.startsWith('set transaction read only;') && isSqlRead(sql, READS))
+export const isRead = memoized((sql): boolean =>
+  sql.startsWith('set transaction read only;') ? isSqlRead(sql, READS) : Object.values(POOLER_READS).includes(sql),
+)

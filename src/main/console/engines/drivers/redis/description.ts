@@ -40,6 +40,7 @@ export const REDIS: EngineSpec = {
   canaryTarget: CANARY.key,
   sharedRules: [
     'client-writes-failing',
+    'entry-failing',
     'writes-slow',
     'quorum-lost',
     'no-leader',

@@ -275,3 +275,4 @@ class RedisSession implements Session {
 
 export const { connect, testConnection } = createSessionDriver(REDIS, (transport) => new RedisSession(transport))
 export { openCanary } from './canary'
+export { entryProbe } from './entry-probe'

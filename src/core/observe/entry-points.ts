@@ -1,0 +1,79 @@
+/**
+ * What its entry points add to a cluster's state. Like the errors of clients, this is laid over the finished
+ * derivation, so that it moves no traffic and blocks no repair.
+ */
+import { textOf } from '../base'
+import { isEntryFault, type ClusterMoment, type EntryReport } from '../observation'
+import { ownWritesOf } from './client-writes'
+import { message } from './message-builders'
+import type { ClusterDerivation, HealthIssue, LocalizedMessage } from './types'
+
+export const ENTRY_FAILING = 'entry-failing'
+
+type Members = Pick<ClusterDerivation, 'topology'>
+
+/** Says what the last probe has found, without naming the entry point. */
+export function entryStateMessage(report: EntryReport, { topology }: Members): LocalizedMessage {
+  const { result, memberId, latencyMs = 0, queue } = report
+  const name = topology.nodes.find(({ id }) => id === memberId)?.name
+  if (queue) return message('entry.queue', queue)
+  if (result === 'right' || result === 'wrong-member' || result === 'read-only')
+    return message(`entry.${result}${name === undefined ? '.unnamed' : ''}`, { name: name ?? '', latencyMs })
+  return message(`entry.${result}`, { error: textOf(report, 'error') ?? '' })
+}
+
+function issueOf(report: EntryReport, derived: ClusterDerivation): HealthIssue {
+  const { name, address, to, result, sinceMs, rightAtMs, queue } = report
+  const { key: stateKey, ...state } = entryStateMessage(report, derived)
+  // Readers that reach the primary still get their answers.
+  const stopsClients = to === 'primary' || result !== 'wrong-member'
+  const topic = queue ? 'queue' : result
+  return {
+    key: `${ENTRY_FAILING}:${name}`,
+    code: ENTRY_FAILING,
+    severity: stopsClients && rightAtMs !== undefined ? 'critical' : 'warning',
+    clusterId: derived.clusterId,
+    by: [],
+    sentence: { ...state, key: 'issue.entry', parameters: { ...state.parameters, address, stateKey } },
+    cause: `cause.entry.${topic}`,
+    advice: `advice.entry.${topic}`,
+    ...(to === 'primary' && { clientsFailSinceMs: sinceMs }),
+  }
+}
+
+/** A pool that is full stops its own clients alone, and the probe has another. */
+function withUnreadPools(derived: ClusterDerivation, reports: readonly EntryReport[]): ClusterDerivation {
+  const { key, rest = [] } = derived.sentence
+  const unread = reports.find(({ to, arePoolsRead }) => to === 'primary' && arePoolsRead === false)
+  if (!unread || key !== 'writes.go-on' || rest.every((each) => each.key !== 'clients.silent')) return derived
+  const note = message('entry.pools-unread', { address: unread.address })
+  return { ...derived, sentence: { ...message('entry.own-writes'), rest: [...rest, note] } }
+}
+
+export function withEntryPoints(derived: ClusterDerivation, { observations }: ClusterMoment): ClusterDerivation {
+  if (!observations.some(({ entryPoints }) => entryPoints)) return derived
+  const { entryPoints } = observations.reduce((latest, each) => (each.atMs > latest.atMs ? each : latest))
+  if (entryPoints === undefined) return derived
+  const [known, ownWrites] = [{ ...derived, entryPoints }, ownWritesOf(derived)]
+  // A fault of the cluster explains its entry points.
+  if (ownWrites === 'refused' || ownWrites === 'unknown') return known
+  const failing = entryPoints.filter(({ result }) => isEntryFault(result))
+  if (failing.length === 0) return withUnreadPools(known, entryPoints)
+  const issues = failing.map((each) => issueOf(each, derived))
+  const [faults, { rest = [], ...headline }] = [issues.map(({ sentence }) => sentence), derived.sentence]
+  const stopped = failing.find(({ to }) => to === 'primary')
+  const isUrgent = derived.need === 'needs-you' || issues.some(({ severity }) => severity === 'critical')
+  return {
+    ...known,
+    ...(stopped && { writes: 'partial', ownWrites }),
+    need: isUrgent ? 'needs-you' : 'watch',
+    issues: [...derived.issues, ...issues],
+    sentence:
+      stopped && ownWrites === 'accepted' && headline.key !== 'writes.split'
+        ? {
+            ...message('writes.entry-failing', { address: stopped.address }),
+            rest: [...faults, message('entry.own-writes'), ...rest.filter(({ key }) => key !== 'clients.silent')],
+          }
+        : { ...headline, rest: [...faults, ...rest] },
+  }
+}

@@ -1,0 +1,27 @@
+/** What a driver exports as `entryProbe`. Its engine then also lists the rule `entry-failing`. */
+import type { ConnectionConfig } from '../engine'
+import type { MemberConnection } from './member-connection'
+
+/** What a server says of itself on a new connection. */
+export interface Identity {
+  /** As in its member's observation. */
+  readonly serverKey: string
+  readonly isReadOnly: boolean
+  readonly isPooled?: boolean
+}
+
+export interface PoolQueue {
+  readonly pool: string
+  readonly count: number
+  /** Of the client that has waited longest. */
+  readonly waitedMs: number
+}
+
+/** Reads through an entry point. It writes nothing, and leaves nothing behind in a pooled session. */
+export interface EntryProbe {
+  /** For an engine whose members manage the servers that applications use. */
+  accessOf?(access: ConnectionConfig): Promise<ConnectionConfig>
+  identify(transport: MemberConnection): Promise<Identity>
+  /** Returns the pools that lead to the same server as the probe's database. Throws if the login may not read them. */
+  readPools?(transport: MemberConnection): Promise<PoolQueue[]>
+}
