@@ -50,7 +50,8 @@ describe.skipIf(!installed('postgresql pgbouncer', program('postgres'), 'pgbounc
 
     await servers.kill('proxy')
     const killedAtMs = Date.now()
-    await expect.poll(incidents, PATIENT).toMatchObject([{ judgement: { severity: 'critical' } }])
+    const [title, nextStep] = [{ parameters: { address } }, { sentence: { parameters: { address } } }]
+    await expect.poll(incidents, PATIENT).toMatchObject([{ judgement: { severity: 'critical', title, nextStep } }])
     expect(await derivation()).toMatchObject({ writes: 'partial', entryPoints: [{ result: 'rejected' }] })
     expect(await run('status')).toMatchObject({ code: 1 })
 

@@ -22,7 +22,7 @@ import { blockingRun, positionsIn, refusalsIn, takeoverIn, withVerdicts } from '
 
 const LIMITS = { membersMax: 50, symptomsMax: 8 } as const
 const OUTAGES = ['no-leader', 'quorum-lost']
-const STABLE_PARAMETERS = ['name', 'subject', 'manager', 'command', 'last', 'effectKey', 'id']
+const STABLE_PARAMETERS = ['name', 'subject', 'manager', 'command', 'last', 'effectKey', 'id', 'address', 'pool']
 /** The advice for commits that wait for something that the engine does not name. */
 const COMMIT_WAITS = ['advice.progress.stalled', 'advice.progress.commit']
 const STATE_BY_CODE: Readonly<Record<string, RepairState>> = {
