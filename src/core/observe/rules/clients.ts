@@ -249,10 +249,10 @@ export const CLIENT_RULES = [
       'cause.entry.hangs': t`The proxy is paused, or its host or backend does not respond.`,
       'cause.entry.queue': t`The pool has no free connection, or is paused.`,
       'advice.entry.wrong-member': t`Correct the backend or the health check behind {address}, and close its connections to the wrong member.`,
-      'advice.entry.read-only': t`Have the pooler behind {address} reconnect. If that does not help, check the database’s default access mode.`,
+      'advice.entry.read-only': t`Have the pooler behind {address} reconnect, and check the database’s default access mode.`,
       'advice.entry.rejected': t`Check that the proxy behind {address} runs and has a backend, and read its log.`,
       'advice.entry.hangs': t`Check the proxy behind {address} and its host. Resume a pooler that is paused.`,
-      'advice.entry.queue': t`Resume the pooler if it is paused. Otherwise end the transactions that hold the pool {pool}, or enlarge it.`,
+      'advice.entry.queue': t`Check that the pooler is not paused. Then end the transactions that hold the pool {pool}, or enlarge it.`,
     },
   },
   {
