@@ -116,7 +116,7 @@ function* figuresAreTrue(facts: Facts): Iterable<string> {
       continue
     }
     const atLeastMs = sum(bounds.map((each) => each.atLeastMs))
-    const atMostMs = sum(bounds.map((each) => each.atMostMs))
+    const atMostMs = impacts.some((each) => each.isStartUnknown) ? Infinity : sum(bounds.map((each) => each.atMostMs))
     if (atLeastMs > outage.atMostMs || atMostMs < outage.atLeastMs)
       yield `${truth}, outside of ${seconds(atLeastMs)} to ${seconds(atMostMs)}`
     const figureMs = sum(impacts.map(({ aboutMs, downtime }) => aboutMs ?? downtime?.atMostMs ?? 0))
@@ -140,10 +140,11 @@ function* lossesAreAdmitted(facts: Facts): Iterable<string> {
 }
 
 function* reportCountsOnce({ culprit, experiences, report, mode }: Facts): Iterable<string> {
-  for (const { cluster, hasSuffered, outage, lost } of culprit ? experiences : []) {
+  for (const { cluster, hasSuffered, outage, outageCount, lost } of culprit ? experiences : []) {
     const { incidents = [], lostWrites = [], availability } = report.find(({ name }) => name === cluster) ?? {}
     const count = accountsOf(incidents, cluster).filter(({ writes }) => writes.state !== 'unaffected').length
-    if (count > 1 || (hasSuffered && count === 0)) yield `${count} outages of ${cluster} are listed`
+    if (count > Math.max(1, outageCount) || (hasSuffered && count === 0))
+      yield `${count} outages of ${cluster} are listed`
     const downMs = (availability?.downMs ?? 0) + (availability?.partialMs ?? 0)
     if (mode === 'watching' && !isNear(downMs, outage.atMostMs))
       yield `${cluster} was down for ${seconds(outage.atMostMs)}, and ${seconds(downMs)} are counted`

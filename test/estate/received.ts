@@ -12,6 +12,7 @@ export interface Account {
   readonly writes: {
     readonly state: 'unaffected' | 'stopped' | 'resumed' | 'unknown'
     readonly isProvisional?: boolean
+    readonly isStartUnknown?: boolean
     readonly aboutMs?: number
     readonly downtime: DurationBounds | null
   }

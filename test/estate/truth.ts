@@ -13,6 +13,8 @@ export interface Experience {
    * from its first failed attempt to its last one.
    */
   readonly outage: DurationBounds
+  /** Of those from which it suffered. */
+  readonly outageCount: number
   readonly hasSuffered: boolean
   /** The hosts to which its writes moved. */
   readonly newLeaders: readonly string[]
@@ -23,6 +25,7 @@ export interface Experience {
 export function experienceOf(cluster: Cluster, log: readonly Attempt[], lost: number | null): Experience {
   const outage = { atLeastMs: 0, atMostMs: 0 }
   const newLeaders = new Set<string>()
+  let outageCount = 0
   let previous: Attempt | undefined
   let failed: Attempt[] = []
   for (const attempt of log) {
@@ -30,11 +33,19 @@ export function experienceOf(cluster: Cluster, log: readonly Attempt[], lost: nu
     if (attempt.error !== undefined && attempt !== log.at(-1)) continue
     const gapMs = attempt.endMs - (previous ?? failed[0] ?? attempt).endMs
     if (failed.length > 0 || gapMs > SUFFERING_MS) outage.atMostMs += gapMs
+    if (gapMs > SUFFERING_MS) outageCount += 1
     outage.atLeastMs += (failed.at(-1)?.sentMs ?? 0) - (failed[0]?.sentMs ?? 0)
     if (attempt.error === undefined && attempt.member && previous && attempt.member !== previous.member)
       newLeaders.add(attempt.member)
     previous = attempt
     failed = []
   }
-  return { cluster, outage, hasSuffered: outage.atMostMs > SUFFERING_MS, newLeaders: [...newLeaders], lost }
+  return {
+    cluster,
+    outage,
+    outageCount,
+    hasSuffered: outage.atMostMs > SUFFERING_MS,
+    newLeaders: [...newLeaders],
+    lost,
+  }
 }

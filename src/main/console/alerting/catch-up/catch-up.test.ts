@@ -144,6 +144,21 @@ test('a gap ends with the first full round, opens again without responses, and s
   ])
 })
 
+test('a console that stops while it is blind leaves a gap that begins with its last sighting', () => {
+  const gaps = new Gaps(null, at(0), at(0))
+  const polled = (second: number, reachability = 'ok') => {
+    const observations = [{ ...poll('n1', second, 'primary'), reachability }]
+    return { moment: { atMs: at(second), expected: [{ id: 'n1' }], observations } } as unknown as ClusterUpdate
+  }
+  for (const each of [polled(1), polled(9, 'timeout')]) gaps.observe(each, 3_000)
+  gaps.close()
+  expect(new Gaps(gaps.stored, at(9), at(20)).observe(polled(21), 3_000)?.gap).toEqual({
+    fromMs: at(1),
+    toMs: at(21),
+    reason: 'out-of-sight',
+  })
+})
+
 test('a sleep is a gap although its moments are backdated, and no response that has waited ends it', () => {
   const gaps = new Gaps(null, at(0), at(0))
   const ended = [1, 60, 62].map((second) => {

@@ -30,6 +30,8 @@ export class Gaps {
   ended: EndedGap[]
   #open: StoredGaps['open']
   #seenAtMs: number | null = null
+  /** The latest poll of every member has failed to reach it. */
+  #isBlind = false
   /** Earlier responses do not end the open gap. */
   #drainedAtMs = 0
   #firstSeenAtMs: number | null = null
@@ -55,6 +57,11 @@ export class Gaps {
     this.#drainedAtMs = toMs + DRAIN_MS
   }
 
+  /** Failed polls are in the history too, so the next console could not tell when this one lost sight. */
+  close(): void {
+    if (this.#isBlind && this.#seenAtMs !== null) this.open(this.#seenAtMs, this.#seenAtMs)
+  }
+
   /** No time has passed unobserved. */
   onClockJump(byMs: number): void {
     this.#seenAtMs &&= this.#seenAtMs + byMs
@@ -66,6 +73,7 @@ export class Gaps {
   /** Returns the gap that this update ends. */
   observe({ moment, quietMs = 0 }: ClusterUpdate, staleAfterMs: number): EndedGap | null {
     const { expected, observations } = moment
+    this.#isBlind = !observations.some(isSighting)
     // A console that lags backdates its moments, after a sleep by all of it.
     const atMs = Math.max(moment.atMs, ...observations.map((each) => each.atMs))
     if (this.#seenAtMs !== null && atMs - this.#seenAtMs - quietMs > GAP_MS_MIN + staleAfterMs)

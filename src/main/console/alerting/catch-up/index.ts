@@ -176,6 +176,7 @@ export class CatchUp {
     this.#modules.clusters.activeRecorder?.batch(() => {
       for (const { clusterId, gaps, stop, placements, retryAtMs } of this.#watched.values()) {
         stop.abort()
+        gaps.close()
         for (const each of gaps.ended) if (retryAtMs.has(each) || placements.get(each)?.isWaiting) each.access = null
         this.#documents()?.put(clusterId, gaps.stored)
       }

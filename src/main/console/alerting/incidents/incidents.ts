@@ -255,10 +255,11 @@ export class Incidents {
     return [...records.values()].filter((each) => each.clusterId === clusterId && each.partOf === undefined)
   }
 
-  /** Saves what catching up has found. An incident that is over reaches neither receivers nor functions. */
+  /** Saves what catching up has found. An incident that is over reaches no function. */
   saveReconstructed(record: IncidentRecord): void {
     this.reportLosses(record)
     if (record.untilMs === null) return this.lastPublished.has(record) ? this.saveAndPublish(record) : undefined
+    if (record.source === 'gap') record.isSilenced = this.isSilenced({ record, symptoms: [] }, record.untilMs)
     this.remember(record)
     this.group(record)
     this.saveAmended(record)

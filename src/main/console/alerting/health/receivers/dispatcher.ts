@@ -69,7 +69,7 @@ export interface DispatcherPorts {
 export class Dispatcher {
   /** Pending and firing, by id. */
   alerts: ReadonlyMap<string, AlertState> = new Map()
-  /** The open incidents that have a page of their own, by id. */
+  /** The incidents that have a page of their own, by id. One that has ended stays while it has a late account. */
   readonly incidents = new Map<string, Incident>()
   /** `url` and `name` are those of the configuration file, and `address` is where the server listens. */
   server: { url?: string | undefined; name?: string | undefined; address?: string } = {}
@@ -97,6 +97,7 @@ export class Dispatcher {
     const subjects = subjectsFor(show(settings, this.nameOf), {
       alerts: this.alerts,
       incidents: [...this.incidents.values()],
+      nowMs: this.ports.nowMs(),
       site: this.server.url ?? '',
       nameOf: this.nameOf,
       isSandbox: this.ports.isSandbox,

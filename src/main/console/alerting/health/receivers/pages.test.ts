@@ -415,3 +415,21 @@ describe('of two servers', () => {
     expect(sent()[1]?.letter.labels).toEqual(sent()[0]?.letter.labels)
   })
 })
+
+test.each([
+  ['out-of-sight', 5_000, false, ['critical', 'resolved']],
+  ['out-of-sight', 5_000, true, []],
+  ['out-of-sight', 600_000, false, []],
+  ['closed', 5_000, false, []],
+] as const)('an outage that ended %s, %i ms ago, silenced: %s', async (reason, agoMs, isSilenced, expected) => {
+  const untilMs = Date.now() - agoMs
+  const found = incident('i1', [], { untilMs, isSilenced, reconstructed: { fromMs: 0, toMs: untilMs, reason } })
+  const writes = { ...found.judgement.writes, state: 'resumed', untilMs } as const
+  const outage: Incident = { ...found, judgement: { ...found.judgement, ...CRITICAL, writes } }
+  const { see } = serverOf('slack')
+  await see([], outage)
+  await wait(120_000)
+  // It is amended later.
+  await see([], outage)
+  expect(heard()).toEqual(expected)
+})

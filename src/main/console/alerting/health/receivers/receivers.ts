@@ -24,6 +24,7 @@ import {
   type Settings,
   type StoredOutbox,
 } from './settings'
+import { lateAccountsOf } from './subjects'
 
 const TICK_MS = 250
 
@@ -122,7 +123,8 @@ export class Receivers {
 
   /** Call it with each open incident before the first `sync`, and then with each change. */
   onIncident(incident: Incident): void {
-    if (incident.untilMs === null && incident.partOf === undefined) this.dispatcher.incidents.set(incident.id, incident)
+    const isNews = incident.untilMs === null || lateAccountsOf(incident, this.ports.nowMs()).length > 0
+    if (isNews && incident.partOf === undefined) this.dispatcher.incidents.set(incident.id, incident)
     else this.dispatcher.incidents.delete(incident.id)
     this.isStale = true
   }
@@ -217,6 +219,7 @@ export class Receivers {
   }
 
   private advance(): void {
+    for (const each of this.dispatcher.incidents.values()) if (each.untilMs !== null) this.onIncident(each)
     if (this.isStale) this.refresh()
     else if (this.hasStarted) for (const { outbox } of this.all) outbox.advance()
   }

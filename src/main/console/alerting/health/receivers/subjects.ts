@@ -21,7 +21,9 @@ export interface Route {
 export interface Situation {
   /** Pending and firing, by id. */
   readonly alerts: ReadonlyMap<string, AlertState>
+  /** Those that are open, or have a late account. */
   readonly incidents: readonly Incident[]
+  readonly nowMs: number
   readonly site: string
   readonly nameOf: (clusterId: string) => string
   readonly isSandbox?: ((clusterId: string) => boolean) | undefined
@@ -44,6 +46,19 @@ const standsAlone = ({ clusterId, needsAcknowledgement }: AlertState): boolean =
 const causeOf = ({ id, diagnosis, judgement: { cause } }: Incident): string | undefined =>
   cause && rootCauseOf(diagnosis) ? `${id} ${cause.kind}` : undefined
 
+/** By then the logs of all clusters have been read. */
+const LATE_MS = 60_000
+
+/**
+ * Returns the accounts whose outage has just ended while the console saw no member. No alert has told of it, and the
+ * page about the lost contact suggests that only the console was at fault.
+ */
+export const lateAccountsOf = (incident: Incident, nowMs: number): Incident[] =>
+  accountsOf(incident).filter(({ judgement: { writes }, reconstructed, what, isSilenced }) => {
+    const wasBlind = reconstructed?.reason === 'out-of-sight' || what.some(({ key }) => key === 'incident.not-observed')
+    return wasBlind && !isSilenced && writes.state === 'resumed' && Math.abs(nowMs - (writes.untilMs ?? 0)) < LATE_MS
+  })
+
 function withCauses(alerts: readonly Subject[], incidents: readonly Incident[]): Subject[] {
   const causes = new Map(
     incidents.flatMap(accountsOf).flatMap((account) => account.alertIds.map((id) => [id, causeOf(account)] as const)),
@@ -65,7 +80,7 @@ export function isRouted(
 }
 
 export function subjectsFor(route: Route, situation: Situation): Subject[] {
-  const { alerts, incidents, site, nameOf, wordingOf, isShared } = situation
+  const { alerts, incidents, nowMs, site, nameOf, wordingOf, isShared } = situation
   const concerns = (clusterId: string): boolean => isRouted(clusterId, route, situation)
   const open = [...alerts.values()]
   const criticalIn = new Set(open.flatMap(({ clusterId, severity }) => (severity === 'critical' ? clusterId : [])))
@@ -76,17 +91,19 @@ export function subjectsFor(route: Route, situation: Situation): Subject[] {
     clusterId: string,
     parts: readonly AlertState[],
     floor: Severity = 'info',
+    lateKeys: readonly string[] = [],
   ): Omit<Subject, 'letter'> => {
     const audible = parts.filter(isFiringUnsilenced)
     const severity =
       SEVERITIES.findLast((each) => each === floor || audible.some((alert) => alert.severity === each)) ?? floor
-    const isWanted = audible.length > 0 && rank(severity) >= rank(route.severity)
+    const isWanted = audible.length + lateKeys.length > 0 && rank(severity) >= rank(route.severity)
     const isSilenced = audible.length === 0 && parts.some(({ phase }) => phase === 'firing')
+    const keys = [...parts.map((alert) => sharedKey(nameOf(alert.clusterId), alert)), ...lateKeys]
     return {
       id,
       severity,
       state: isWanted ? 'firing' : isSilenced ? 'silenced' : 'idle',
-      keys: isShared(clusterId, parts) ? parts.map((alert) => sharedKey(nameOf(alert.clusterId), alert)) : undefined,
+      keys: isShared(clusterId, parts) ? keys : undefined,
     }
   }
   const ofAlert = (alert: AlertState): Subject => ({
@@ -95,15 +112,17 @@ export function subjectsFor(route: Route, situation: Situation): Subject[] {
   })
   const ofIncident = (whole: Incident): Subject[] => {
     const incident = audiblePart(whole, concerns)
+    const late = incident ? lateAccountsOf(incident, nowMs) : []
     // The page of a receiver that gets only some of its clusters ends with those.
-    if (!incident || untilRecovery(incident).untilMs !== null) return []
+    if (!incident || (untilRecovery(incident).untilMs !== null && late.length === 0)) return []
     const { clusterId, alertIds } = incident
     const parts = alertIds.flatMap((alertId) => alerts.get(alertId) ?? []).filter((each) => !pagesAlone(each))
     // Stopped writes page even if no rule has noticed them. A rule that has keeps its pending time and its silences.
-    const floor = accountsOf(incident).find(
+    const stopped = accountsOf(incident).find(
       (each) => each.judgement.writes.state === 'stopped' && !criticalIn.has(each.clusterId) && !each.isSilenced,
-    )?.judgement.severity
-    const subject = subjectOf(whole.id, clusterId, parts, floor)
+    )
+    const lateKeys = late.map((each) => `${nameOf(each.clusterId)}/unobserved-outage`)
+    const subject = subjectOf(whole.id, clusterId, parts, (stopped ?? late[0])?.judgement.severity, lateKeys)
     return [
       {
         ...subject,
