@@ -179,7 +179,8 @@ export const PARTS = {
   },
   perturb: {
     about: 'All of `npm run replay -- --perturb`: seeded [variants](tapes.md#variants) of the tapes',
-    argv: [inRoot('scripts', 'replay.mjs'), '--perturb'],
+    engines: ['watched', 'late', 'closed', 'files'],
+    of: (mode) => ({ argv: [inRoot('scripts', 'replay.mjs'), '--perturb', '--mode', mode] }),
   },
   advice: byFile('advice', {
     about: 'Faults whose next steps are followed until the cluster has recovered',
