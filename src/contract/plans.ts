@@ -355,6 +355,8 @@ export interface Run {
   readonly pausedForMs: number | null
   /** The lower bound of that pause, of which `pausedForMs` is the upper one. Omitted if none is proved. */
   readonly pausedAtLeastMs?: number
+  /** The latest pause as applications had it, through the slowest entry point. Omitted if no probe met it. */
+  readonly pausedThrough?: { readonly address: string; readonly aboutMs: number }
   /** It ended without seeing a route lead to the primary, so the clients of that may be unable to write. */
   readonly isRouteInDoubt?: true
   /** A failover that has promoted nobody, and of whose commands only the old primary's stop can still act. */

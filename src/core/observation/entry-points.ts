@@ -18,6 +18,8 @@ export interface EntryOutcome extends Localized<'error'> {
   readonly error?: string
   /** Only behind a pooler: whether the login may read its pools. */
   readonly arePoolsRead?: boolean
+  /** Only while the canary writes to the member itself: how its write through the entry point went. */
+  readonly canary?: 'confirmed' | 'refused' | 'blocked' | 'failed'
   /** The pool in which clients have waited longest, if that is too long. */
   readonly queue?: { readonly pool: string; readonly count: number }
 }
@@ -26,6 +28,8 @@ export interface EntryReport extends EntryOutcome {
   readonly name: string
   readonly address: string
   readonly to: EntryTarget
+  /** It is one of Quorate's own routes. */
+  readonly isRoute?: true
   /** When it began to fail, or to work. */
   readonly sinceMs: number
   /** Unless it is right now: when it last was. Omitted if it never has been. */

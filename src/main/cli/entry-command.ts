@@ -1,7 +1,7 @@
 /** `quorate entry`: the addresses that applications use. Its other verbs are those of any resource. */
 import { Command, Option } from 'commander'
 import { CHANGE_TIMEOUT_MS } from '#contract/resources'
-import { ENTRY_TARGETS } from '#core/observation'
+import { ENTRY_TARGETS, type EntryReport } from '#core/observation'
 import { entryStateMessage } from '#core/observe'
 import { formatInEnglish } from '#console/engines/messages'
 import { publicResource } from '../public-json/resources'
@@ -30,22 +30,27 @@ async function list(context: Context<Flags>, name: string | undefined): Promise<
   // This waits for the first probes.
   const all = must(await requestStatus(context)).clusters.map(({ cluster }) => cluster)
   const items = await context.call('resources.list', { kind })
-  const rows = []
+  const [rows, resources, routes]: [string[][], object[], object[]] = [[], [], []]
   for (const cluster of name === undefined ? all : [must(findCluster(all, name, 'attached'))]) {
-    const own = items.filter(({ spec }) => spec['cluster'] === cluster.name)
-    if (own.length === 0) continue
     const { derivation } = await context.call('clusters.view', { clusterId: cluster.id })
-    for (const item of own) {
-      const report = derivation.entryPoints?.find((each) => each.name === item.name)
-      const state = report ? entryStateMessage(report, derivation) : { key: 'entry.unchecked', parameters: {} }
-      rows.push({ item, report, cells: [item.name, cluster.name, String(item.spec['to']), formatInEnglish(state)] })
+    const reports = derivation.entryPoints ?? []
+    const stateOf = (report?: EntryReport): string =>
+      formatInEnglish(report ? entryStateMessage(report, derivation) : { key: 'entry.unchecked', parameters: {} })
+    for (const item of items.filter(({ spec }) => spec['cluster'] === cluster.name)) {
+      const report = reports.find((each) => each.name === item.name)
+      rows.push([item.name, cluster.name, String(item.spec['to']), stateOf(report)])
+      resources.push({ ...publicResource(item).resource, report: report ?? null })
+    }
+    for (const report of reports.filter(({ isRoute }) => isRoute)) {
+      rows.push([report.name, cluster.name, report.to, stateOf(report)])
+      routes.push({ cluster: cluster.name, ...report })
     }
   }
   return tableOutcome(
     ['NAME', 'CLUSTER', 'TO', 'STATE'],
-    rows.map(({ cells }) => cells),
+    rows,
     'There are no entry points. To add one: quorate entry add CLUSTER HOST:PORT',
-    { resources: rows.map(({ item, report = null }) => ({ ...publicResource(item).resource, report })) },
+    { resources, routes },
   )
 }
 

@@ -182,6 +182,7 @@ function joinModules(modules: Modules): void {
     leftOutParticipant(operations.operations),
     functions.functions.participant,
     traffic.routes.participant,
+    engines.entryPoints.participant,
     readiness.participant,
   )
   engines.annotators.push(

@@ -1,14 +1,20 @@
 /** Entry points, with real proxies, poolers and engines. */
 import pg from 'pg'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { WrongServerError } from '#console/engines/connection/entry-probe'
+import { engineOf } from '#console/engines'
 import type { Target } from '#contract/engines'
 import { runHere } from '../support/command-here'
 import { derivationOf, startConsole, untilState, value } from '../support/console'
 import { temporaryFolder } from '../support/folders'
-import { freeAddress, haproxyInstalled } from '../support/proxies'
+import { freeAddress, haproxyInstalled, reapProxiesIn } from '../support/proxies'
+import { grantsOf } from './support/grants'
 import { hasMariadb, MariadbCluster } from './support/mariadb'
+import { CLUSTER } from './support/operations'
+import { Writer } from './support/operations-writer'
+import { operatedPatroni } from './support/patroni-operated'
 import { PatroniCluster, patroniInstalled } from './support/patroni'
-import { MONITOR, PostgresCluster, program } from './support/postgres'
+import { CANARY, CREATE_CANARY, MONITOR, PostgresCluster, program } from './support/postgres'
 import { RedisSentinel } from './support/redis-sentinel'
 import { installed, PATIENCE_MS } from './support/servers'
 
@@ -22,8 +28,10 @@ async function attached(target: Target) {
   const run = (...argv: string[]) => runHere(...argv, '--data', data)
   const derivation = () => derivationOf(client, clusterId)
   return {
+    data,
     run,
     derivation,
+    startCanary: async () => value(await client.call('canary.start', { clusterId, auth: CANARY })),
     add: async (...argv: string[]) => expect(await run('entry', 'add', 'shop', ...argv)).toMatchObject({ code: 0 }),
     reports: async () => (await derivation()).entryPoints,
     incidents: async () =>
@@ -31,6 +39,16 @@ async function attached(target: Target) {
         ({ cause }) => cause === 'entry-failing',
       ),
   }
+}
+
+/** The proxy has moved between the probe and the write, so that `endpoint` is not the server that was meant. */
+async function expectNoWriteElsewhere(target: Target, endpoint: string) {
+  const { openCanary } = await engineOf(target).driver()
+  const access = { tls: null, auth: CANARY, options: target.options, tunnel: null }
+  const written = openCanary({ endpoint, only: { serverKey: '1', auth: target.auth } }, access).then((canary) =>
+    canary.write().finally(() => canary.close()),
+  )
+  await expect(written).rejects.toThrow(WrongServerError)
 }
 
 describe.skipIf(!installed('postgresql pgbouncer', program('postgres'), 'pgbouncer'))('before PostgreSQL', () => {
@@ -87,6 +105,24 @@ describe.skipIf(!installed('postgresql pgbouncer', program('postgres'), 'pgbounc
     await expect.poll(reports, PATIENT).toMatchObject([{ result: 'right' }])
   })
 
+  test('the canary writes through a pooler, and finds a pooled session that was left read-only', async () => {
+    await cluster.sql('p1', ...CREATE_CANARY)
+    await expectNoWriteElsewhere(cluster.target(), cluster.endpoint('p1'))
+    expect(await cluster.sql('p1', 'select count(*) from quorate_canary')).toMatch(/^0/)
+    const logins = [MONITOR, CANARY].map(({ user, password }) => `"${user}" "${password}"\n`).join('')
+    const users = cluster.servers.file('canary.txt', logins)
+    const address = await cluster.startPooler([`auth_file = ${users}`, 'default_pool_size = 1'], 'canary')
+    const { add, reports, startCanary } = await attached(cluster.target())
+    await add(address)
+    await startCanary()
+    await expect.poll(reports, PATIENT).toMatchObject([{ result: 'right', canary: 'confirmed' }])
+
+    const client = new pg.Client(`postgres://${CANARY.user}:${CANARY.password}@${address}/postgres`)
+    await client.connect()
+    await client.query('set session characteristics as transaction read only').finally(() => client.end())
+    await expect.poll(reports, PATIENT).toMatchObject([{ result: 'read-only', canary: 'refused' }])
+  })
+
   test('a rejected login is unknown, and an address that never worked only warns', async () => {
     const { add, reports, derivation } = await attached(cluster.target())
     await add(cluster.endpoint('p1'), '--user', 'nobody')
@@ -99,12 +135,22 @@ describe.skipIf(!installed('postgresql pgbouncer', program('postgres'), 'pgbounc
 
 /** Each member's own address stands in for a proxy that leads there. */
 async function expectToTellApart(target: Target, primary: string, replica: string) {
-  const { add, reports } = await attached(target)
+  const quorate = await attached(target)
+  const { add, reports } = quorate
   await add(primary, '--name', 'a')
   await add(replica, '--name', 'b')
   await add(replica, '--name', 'c', '--to', 'replica')
   const known = (result: string) => ({ result, memberId: expect.any(String) })
   await expect.poll(reports, PATIENT).toMatchObject([known('right'), known('wrong-member'), known('right')])
+  return quorate
+}
+
+async function expectToWriteThrough(target: Target, primary: string, replica: string) {
+  const { reports, startCanary } = await expectToTellApart(target, primary, replica)
+  await expectNoWriteElsewhere(target, primary)
+  await startCanary()
+  const canaries = async () => (await reports()).map(({ canary }) => canary)
+  await expect.poll(canaries, PATIENT).toEqual(['confirmed', undefined, undefined])
 }
 
 describe('a probe finds which member answers', () => {
@@ -120,12 +166,59 @@ describe('a probe finds which member answers', () => {
     onTestFinished(() => cluster.close())
     const primary = await cluster.primary()
     const replica = cluster.data.find((each) => each !== primary)
-    await expectToTellApart(cluster.target(), primary, replica)
+    for (const name of cluster.data)
+      await cluster.cli(name, 'acl', 'setuser', CANARY.user, 'on', `>${CANARY.password}`, '+set', '~quorate:canary')
+    await expectToWriteThrough(cluster.target(), primary, replica)
   })
 
   test.skipIf(!hasMariadb())('on MariaDB', async () => {
     const cluster = await MariadbCluster.start()
     onTestFinished(() => cluster.close())
-    await expectToTellApart(cluster.target(), cluster.endpoint(1), cluster.endpoint(2))
+    await cluster.sql(1, grantsOf('mariadb', /quorate;|quorate.canary/, CANARY.password).join('\n'))
+    await expectToWriteThrough(cluster.target(), cluster.endpoint(1), cluster.endpoint(2))
   })
+})
+
+test.skipIf(!haproxyInstalled() || !installed('redis-server', 'redis-server'))(
+  'a route is an entry point',
+  async () => {
+    const [cluster, address] = [await RedisSentinel.start(), await freeAddress()]
+    onTestFinished(() => cluster.close())
+    const { data, run, reports } = await attached(cluster.target())
+    reapProxiesIn(data)
+    expect(await run('route', 'add', 'shop', '--to', 'primary', '--listen', address)).toMatchObject({ code: 0 })
+    await expect.poll(reports, PATIENT).toMatchObject([{ address, isRoute: true, result: 'right' }])
+    expect(JSON.parse((await run('entry', 'list', '--json')).stdout)).toMatchObject({ routes: [{ address }] })
+    await run('route', 'disable', 'shop-primary')
+    await expect.poll(reports, PATIENT).toBeUndefined()
+  },
+)
+
+test.skipIf(!haproxyInstalled() || !patroniInstalled())('a switchover gives the pause through the proxy', async () => {
+  const [{ cluster, quorate, store, second }, address] = [
+    await operatedPatroni({ hasLogin: true }),
+    await freeAddress(),
+  ]
+  const servers = ['p1', 'p2', 'p3'].map(
+    (name) => ` server ${name} ${cluster.databaseOf(name)} check port ${cluster.endpointOf(name).split(':')[1]}\n`,
+  )
+  const checks =
+    ' option httpchk GET /primary\n default-server inter 2s fall 2 rise 3 on-marked-down shutdown-sessions\n'
+  const settings = `listen db\n bind ${address}\n timeout connect 5s\n${checks}${servers.join('')}`
+  cluster.servers.start('proxy', ['haproxy', '-db', '-f', cluster.servers.file('haproxy.cfg', settings)])
+  await quorate.succeed('entry', 'add', CLUSTER, address)
+  const reportOf = async () => JSON.parse((await quorate.cli('entry', 'list')).stdout).resources[0].report
+  await expect.poll(reportOf, PATIENT).toMatchObject({ result: 'right' })
+  const writer = await Writer.start({
+    ...store,
+    async connect() {
+      const client = new pg.Client(`postgres://postgres@${address}/postgres`).on('error', () => undefined)
+      await client.connect()
+      return { write: (key) => client.query('insert into keys values ($1)', [key]), close: () => client.end() }
+    },
+  })
+  const { pausedThrough } = await quorate.perform('switchover', '--to', second)
+  const { longestPauseMs } = await writer.finish()
+  expect(pausedThrough.address).toBe(address)
+  expect(Math.abs(pausedThrough.aboutMs - longestPauseMs)).toBeLessThan(3_000)
 })

@@ -272,6 +272,13 @@ export function formatPause({ pausedForMs, pausedAtLeastMs = 0 }: Run): string {
   return `${least > 0 ? `${least}–` : 'at most '}${Math.ceil(pausedForMs / stepMs) / steps} ${unit}`
 }
 
+function pauseLine(run: Run): string {
+  if (run.pausedThrough === undefined) return `Writes paused for ${formatPause(run)}.`
+  const { address, aboutMs } = run.pausedThrough
+  const seconds = (aboutMs / 1_000).toFixed(1)
+  return oneLine(`Writes paused for about ${seconds} s through ${address}, and for ${formatPause(run)} at the members.`)
+}
+
 const formatCopied = ({ bytes, totalBytes }: NonNullable<Run['copied']>): string =>
   `Copied ${formatBytes(bytes)} of about ${formatBytes(totalBytes)}.`
 
@@ -293,7 +300,7 @@ export function formatOutcome(run: Run): string {
     ...(pausedSinceMs === null
       ? []
       : [`The operation paused writes at ${localTime(pausedSinceMs)}, and has not resumed them.`]),
-    ...(pausedSinceMs !== null || pausedForMs === null ? [] : [`Writes paused for ${formatPause(run)}.`]),
+    ...(pausedSinceMs !== null || pausedForMs === null ? [] : [pauseLine(run)]),
     ...(run.activity ? [oneLine(describeActivity(run.activity).en)] : []),
     ...(run.copied ? [formatCopied(run.copied)] : []),
     ...results.map(({ en }) => oneLine(en)),

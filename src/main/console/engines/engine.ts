@@ -273,12 +273,9 @@ export interface Driver {
   ) => Promise<DriverTestResult>
   /**
    * Connects and logs in with `access.auth`, the canary's own login, or throws. `endpoint` and `clientAddress` are the
-   * leader's.
+   * leader's, or those of an entry point.
    */
-  readonly openCanary?: (
-    leader: { readonly endpoint: string; readonly clientAddress: string | undefined },
-    access: ConnectionConfig,
-  ) => Promise<CanaryConnection>
+  readonly openCanary?: (leader: CanaryTarget, access: ConnectionConfig) => Promise<CanaryConnection>
   /**
    * If the engine holds its leader lock in a coordination store: a key and value there that prove the store is this
    * cluster's.
@@ -339,6 +336,13 @@ export interface EngineReadiness<Control = unknown> extends ReadinessRules {
    * one member with `isLeader` fills `sheet.catalog`.
    */
   readCatalog?(source: MemberSource<Control, ControlConfig>, sheet: Sheet, settings: Sheet): Promise<void>
+}
+
+export interface CanaryTarget {
+  readonly endpoint: string
+  readonly clientAddress?: string | undefined
+  /** Set for an entry point: no other server may be written to. `auth` is a login that may ask which one answers. */
+  readonly only?: { readonly serverKey: string; readonly auth: ConnectionConfig['auth'] } | undefined
 }
 
 export interface CanaryConnection {

@@ -88,6 +88,7 @@ export class EnginesModule implements Module {
       tunnels,
       attached,
       lastMomentOf,
+      canaries: this.canaries,
       viewOf: live.view,
       isImpaired: clusters.sight.isImpaired,
       onChange: live.wake,

@@ -32,6 +32,8 @@ export interface ParticipantContext extends Pick<
   readonly cluster: ClusterSnapshot
   /** The state in which the run is ending; null while it goes on. */
   readonly outcome: RunState | null
+  /** When its latest write pause began; null before the first. */
+  readonly pausedAtMs: number | null
 }
 
 export interface Participant {

@@ -44,6 +44,8 @@ export type Change =
 export const PENDING_KEY = 'pending-commands'
 /** The key of the pause that the clients of routes saw: milliseconds, or `unknown`. */
 export const CLIENTS_PAUSE_KEY = 'clients-paused-ms'
+/** The key of `Run.pausedThrough`, as JSON. */
+export const PAUSED_THROUGH_KEY = 'paused-through'
 /** The key of the longest pause that polls have proved, in milliseconds. */
 export const PROVEN_PAUSE_KEY = 'proven-pause-ms'
 export const ROUTE_IN_DOUBT_KEY = 'route-in-doubt'
@@ -58,6 +60,7 @@ export const RECOVERS_KEY = 'recovers-unasked'
 const savedWritesSchema = v.pipe(v.string(), v.parseJson(), lostWritesSchema)
 const activitySchema = v.pipe(v.string(), v.parseJson(), memberActivitySchema)
 const onlyStopsSchema = v.pipe(v.string(), v.parseJson(), v.array(v.object({ kind: v.literal('stop') })))
+const throughSchema = v.pipe(v.string(), v.parseJson(), v.object({ address: v.string(), aboutMs: v.number() }))
 const checkSchema = v.pipe(v.string(), v.parseJson(), resultCheckSchema)
 
 export class Progress {
@@ -69,6 +72,8 @@ export class Progress {
   readonly provisional = new Set<number>()
   /** Why the last rollback began; null if on request. */
   rollbackCause: Explanation | null = null
+  /** When the latest write pause began. */
+  pausedAtMs: number | null = null
   #recovery: Recovery | undefined
   #check: Run['check']
   readonly #safePoints: readonly number[]
@@ -122,6 +127,7 @@ export class Progress {
       if (record.status === 'sent') this.sent.add(record.index)
       if (record.status === 'undone' || record.status === 'pending') this.sent.delete(record.index)
       const { pausedSinceMs, pausedForMs } = this.#run
+      if (this.isPaused) this.pausedAtMs = pausedSinceMs ?? atMs
       if (this.isPaused) this.#run = { ...this.#run, pausedSinceMs: pausedSinceMs ?? atMs }
       else if (record.status === 'pending') this.#run = { ...this.#run, pausedSinceMs: null }
       else if (pausedSinceMs !== null)
@@ -190,6 +196,7 @@ export class Progress {
     const saved = this.memory.has(SAVED_WRITES_KEY)
       ? v.safeParse(savedWritesSchema, this.memory.get(SAVED_WRITES_KEY))
       : null
+    const through = v.safeParse(throughSchema, this.memory.get(PAUSED_THROUGH_KEY))
     const activity = state === 'running' ? v.safeParse(activitySchema, this.memory.get(ACTIVITY_KEY)) : null
     return {
       plan: this.plan,
@@ -199,6 +206,7 @@ export class Progress {
       ...(saved?.success && { savedWrites: saved.output }),
       ...(this.#check && { check: this.#check }),
       ...(provenMs > 0 && { pausedAtLeastMs: provenMs }),
+      ...(through.success && { pausedThrough: through.output }),
       ...(clientsMs !== undefined && {
         pausedForMs: Number.isNaN(Number(clientsMs)) ? null : Math.max(this.#run.pausedForMs ?? 0, Number(clientsMs)),
       }),

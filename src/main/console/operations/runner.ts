@@ -258,8 +258,8 @@ export class Runner {
       await this.execution.attempt(async (context) => {
         if (participant === undefined) throw new TextError(t`${addition.participant} is not available on this console.`)
         const signal = canStop ? AbortSignal.any([context.signal, cancellation]) : context.signal
-        const { plan } = progress
-        await participant.run(addition, { ...context, signal, plan, cluster: this.#session.snapshot, outcome })
+        const [{ plan, pausedAtMs }, cluster] = [progress, this.#session.snapshot]
+        await participant.run(addition, { ...context, signal, plan, cluster, outcome, pausedAtMs })
       }, timeoutMs)
       this.execution.publish(index, 'sent')
       this.#record({ type: 'step', index, status: 'done' })

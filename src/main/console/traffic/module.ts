@@ -99,7 +99,8 @@ export class TrafficModule implements Module {
   }
 
   #register(): void {
-    const { clusters, operations, alerting } = this.#modules
+    const { clusters, operations, engines, alerting } = this.#modules
+    engines.entryPoints.routes = this.routes.entryPoints
     this.routes.isProvisional = (clusterId, memberId) =>
       isProvisional(operations.operations.latestRun(clusterId), memberId)
     clusters.lists.subscribe(() => this.discovery.namesChanged())

@@ -330,6 +330,10 @@ export const RESOURCES = {
     endedAtMs: optionalTime,
     pausedForMs: described(optionalNumber, 'The upper bound of the longest write pause.'),
     pausedAtLeastMs: described(v.exactOptional(v.number()), 'Its lower bound; only if polls have proved one.'),
+    pausedThrough: described(
+      v.exactOptional(object),
+      'The pause through the slowest entry point: `address` and `aboutMs`.',
+    ),
     activity: described(
       v.exactOptional(object),
       'While a step waits, what its member is doing: `step` (an index), `member` and `state`, and where known `reported`, `program`, `copiedBytes` and `lag`.',

@@ -7,13 +7,15 @@ import { clusterId as clusterIdSchema } from '#contract/fields'
 import type { NewLogin } from '#contract/operation-settings'
 import type { SecretStore } from '#contract/ports'
 import { asSentence, bySurface, fail, joined, mapText, ok, t, TextError, textOf, type Result } from '#core/base'
-import type { NodeObservation } from '#core/observation'
+import type { CanaryResult, NodeObservation } from '#core/observation'
 import { derive } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
 import type { AttachedCluster } from '..'
 import { defineCollection, type Collection } from '../../platform/resources'
 import { isLocked, readSecret, sealedFields, whyMissing, withSealed } from '../../platform/stored-secret/held'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
+import type { CanaryConnection, ConnectionConfig } from '../engine'
+import { connect, writeOnce } from './connection'
 import { writableLeader } from './leader'
 import { CANARY_LIMITS, CanaryWriter } from './writer'
 
@@ -147,6 +149,32 @@ export class Canaries {
     return this.#running.get(observation.clusterId)?.writer.annotate(observation) ?? observation
   }
 
+  /**
+   * Writes once through an entry point, on a new connection that must reach this member. Null unless the member
+   * confirms the canary's own writes: any other result would not be the entry point's.
+   */
+  async writeThrough(
+    clusterId: string,
+    memberId: string,
+    address: string,
+    accessOf: () => Promise<ConnectionConfig>,
+  ): Promise<CanaryResult['outcome'] | null> {
+    const [running, cluster] = [this.#running.get(clusterId), this.#ports.attached(clusterId)]
+    if (!cluster || !running?.writer.isConfirmedBy(memberId)) return null
+    const leader = writableLeader(this.#ports.viewOf(clusterId), cluster.observed.canaryGroupId)
+    const serverKey = leader?.nodeId === memberId ? (leader.serverKey ?? leader.persistence?.runId) : undefined
+    const { openCanary } = await cluster.engine.driver()
+    if (serverKey === undefined || openCanary === undefined) return null
+    const open = async (): Promise<CanaryConnection> => {
+      const [auth, access] = [await this.#loginOf(running.entry), await accessOf()]
+      const only = { serverKey, auth: access.auth }
+      return connect(openCanary, { endpoint: address, clientAddress: address, only }, { ...access, auth })
+    }
+    const outcome = await writeOnce(open())
+    if (outcome === 'confirmed' || outcome === 'refused') running.writer.count(memberId, outcome)
+    return running.writer.isConfirmedBy(memberId) ? outcome : null
+  }
+
   writerOf(clusterId: string): CanaryWriter | undefined {
     return this.#running.get(clusterId)?.writer
   }
@@ -165,32 +193,22 @@ export class Canaries {
   #createWriter(entry: StoredCanary, trial?: AttachedCluster): CanaryWriter {
     return new CanaryWriter(async ({ source: { endpoint }, clientAddress }) => {
       const attached = trial ?? this.#ports.attached(entry.clusterId)
-      const password = await readSecret(this.#ports.secrets, entry)
-      if (password === null) {
-        const why = whyMissing(this.#ports.secrets, entry)
-        throw new TextError(why ? textOf(why, 'message') : t`The canary’s password was not saved on this machine.`)
-      }
-      const auth = entry.user === null ? null : { user: entry.user, password }
+      const auth = await this.#loginOf(entry)
       const openCanary = (await attached?.engine.driver())?.openCanary
       const access = openCanary && attached?.observed.connectionConfigFor(endpoint, auth)
       if (!openCanary || !access)
         throw new TextError(
           t`Quorate will not send the password to ${endpoint} until you add that address to the cluster’s addresses.`,
         )
-      try {
-        const connection = await openCanary({ endpoint, clientAddress }, { ...access, needsTrust: false })
-        return {
-          write: () => connection.write(),
-          close: () => {
-            connection.close()
-            access.tunnel?.close()
-          },
-        }
-      } catch (error) {
-        access.tunnel?.close()
-        throw error
-      }
+      return connect(openCanary, { endpoint, clientAddress }, access)
     }, this.#ports.nowMs)
+  }
+
+  async #loginOf(entry: StoredCanary): Promise<ConnectionConfig['auth']> {
+    const password = await readSecret(this.#ports.secrets, entry)
+    if (password !== null) return entry.user === null ? null : { user: entry.user, password }
+    const why = whyMissing(this.#ports.secrets, entry)
+    throw new TextError(why ? textOf(why, 'message') : t`The canary’s password was not saved on this machine.`)
   }
 
   #status(clusterId: string): Result<CanaryStatus, 'no-canary'> {

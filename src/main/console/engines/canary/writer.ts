@@ -88,6 +88,15 @@ export class CanaryWriter {
     return observation
   }
 
+  isConfirmedBy(nodeId: string): boolean {
+    return this.#session?.nodeId === nodeId && this.result?.outcome === 'confirmed'
+  }
+
+  /** Adds a write that has reached the member in another way. */
+  count(nodeId: string, outcome: CanaryResult['outcome']): void {
+    if (this.#session?.nodeId === nodeId) this.#session.requests[outcome === 'confirmed' ? 'writes' : 'errors'] += 1
+  }
+
   /** Returns the requests to this member since the last call, which the member counts among those of its clients. */
   takeRequests(nodeId: string): OwnRequests | undefined {
     if (this.#session?.nodeId !== nodeId) return undefined

@@ -1,4 +1,5 @@
 /** What a driver exports as `entryProbe`. Its engine then also lists the rule `entry-failing`. */
+import { t, TextError } from '#core/base'
 import type { ConnectionConfig } from '../engine'
 import type { MemberConnection } from './member-connection'
 
@@ -24,4 +25,11 @@ export interface EntryProbe {
   identify(transport: MemberConnection): Promise<Identity>
   /** Returns the pools that lead to the same server as the probe's database. Throws if the login may not read them. */
   readPools?(transport: MemberConnection): Promise<PoolQueue[]>
+}
+
+/** A canary throws this instead of writing. */
+export class WrongServerError extends TextError {
+  constructor() {
+    super(t`The connection has not reached the primary.`)
+  }
 }

@@ -1,8 +1,7 @@
 /** Decides when one entry point is probed, and when its pools are read. */
 import { t, errorText } from '#core/base'
-import { isEntryFault, type EntryOutcome, type EntryReport } from '#core/observation'
+import { isEntryFault, type CanaryResult, type EntryOutcome, type EntryReport } from '#core/observation'
 import { ownWritesOf, soleLeaderOf } from '#core/observe'
-import { TlsTrust } from '../connection/tls-trust'
 import type { EntryProbe } from '../connection/entry-probe'
 import type { ConnectionConfig } from '../engine'
 import { PROBE_LIMITS, probeEntry, readQueues, unknownBecause } from './probe'
@@ -12,6 +11,12 @@ import type { View } from './verdict'
 
 /** A tick may come a little early. */
 const EVERY_MS = { calm: 4_900, troubled: 900, denied: 60_000 } as const
+const RESULT_OF_WRITE = { confirmed: 'right', failed: 'right', refused: 'read-only', blocked: 'hangs' } as const
+
+export interface WatchedEntry extends StoredEntry {
+  /** Set for one of Quorate's own routes. Unless that serves, another program may have its port. */
+  readonly route?: { readonly isServing: boolean }
+}
 
 export interface WatcherPorts {
   readonly nowMs: () => number
@@ -20,31 +25,31 @@ export interface WatcherPorts {
   readonly isImpaired: () => boolean
   /** Throws if the entry point cannot be probed. The watcher closes the tunnel. */
   readonly open: () => Promise<{ readonly probe: EntryProbe; readonly access: ConnectionConfig }>
+  /** Makes a canary write through it, which only this member may take. Null if the canary cannot write now. */
+  readonly write: (memberId: string) => Promise<CanaryResult['outcome'] | null>
   readonly onChange: () => void
 }
 
 export class EntryWatcher {
-  readonly entry: StoredEntry
+  readonly entry: WatchedEntry
   readonly #ports: WatcherPorts
   readonly #record: EntryRecord
-  /** A proxy shows the certificate of whichever member it reaches, so the members' own records do not apply. */
-  readonly #trust = new TlsTrust()
-  #isProbing = false
+  #probing: Promise<void> | null = null
   #isPooled = false
   #leaderId: string | null | undefined
   /** These times are monotonic. */
   #probedAtMs = -Infinity
   #hurriesUntilMs = -Infinity
-  #deniedAtMs = { login: -Infinity, pools: -Infinity }
+  #deniedAtMs = { login: -Infinity, pools: -Infinity, write: -Infinity }
 
-  constructor(entry: StoredEntry, ports: WatcherPorts, rightAtMs?: number) {
+  constructor(entry: WatchedEntry, ports: WatcherPorts, rightAtMs?: number) {
     this.entry = entry
     this.#ports = ports
     this.#record = new EntryRecord(entry, ports.nowMs(), rightAtMs)
   }
 
   get report(): EntryReport {
-    return this.#record.report
+    return this.entry.route ? { ...this.#record.report, isRoute: true } : this.#record.report
   }
 
   /** Probes if that is due. It hurries around any trouble, so that the outage is measured closely. */
@@ -54,26 +59,34 @@ export class EntryWatcher {
     if (isTroubled && this.#leaderId !== undefined) this.#hurry()
     this.#leaderId = leaderId
     const everyMs = nowMs < this.#hurriesUntilMs ? EVERY_MS.troubled : EVERY_MS.calm
-    if (this.#isProbing || nowMs - this.#probedAtMs < everyMs || this.#isDenied('login')) return
-    ;[this.#isProbing, this.#probedAtMs] = [true, nowMs]
-    void this.#run().finally(() => (this.#isProbing = false))
+    if (nowMs - this.#probedAtMs >= everyMs) void this.probe()
+  }
+
+  /** Joins a probe that is under way. */
+  async probe(): Promise<void> {
+    if (this.#probing === null && !this.#isDenied('login')) {
+      this.#probedAtMs = performance.now()
+      this.#probing = this.#run().finally(() => (this.#probing = null))
+    }
+    await this.#probing
   }
 
   #hurry(): void {
     this.#hurriesUntilMs = performance.now() + RELAPSE_MS
   }
 
-  #isDenied(what: 'login' | 'pools'): boolean {
+  #isDenied(what: 'login' | 'pools' | 'write'): boolean {
     return performance.now() - this.#deniedAtMs[what] < EVERY_MS.denied
   }
 
   async #run(): Promise<void> {
     const { nowMs, viewOf, isImpaired, onChange } = this.#ports
     const [atMs, before] = [nowMs(), this.report.result]
-    const { outcome, waitedMs = 0 } = await this.#probe().catch((error: unknown) => ({
+    const { outcome: read, waitedMs = 0 } = await this.#read().catch((error: unknown) => ({
       outcome: unknownBecause(errorText(error)),
       waitedMs: 0,
     }))
+    const outcome = await this.#withWrite(read)
     const isBlind = viewOf().moment.observations.every(({ reachability }) => reachability !== 'ok')
     const isInDoubt = isEntryFault(outcome.result) && (isBlind || (outcome.result === 'hangs' && isImpaired()))
     if (isEntryFault(outcome.result)) this.#hurry()
@@ -81,9 +94,16 @@ export class EntryWatcher {
     if (this.report.result !== before) onChange()
   }
 
-  async #probe(): Promise<{ readonly outcome: EntryOutcome; readonly waitedMs?: number }> {
-    const { probe, access: given } = await this.#ports.open()
-    const access = { ...given, trust: this.#trust }
+  /** A write that fails for want of a login or a grant says nothing about the applications. */
+  async #withWrite(read: EntryOutcome): Promise<EntryOutcome> {
+    if (read.result !== 'right' || read.memberId === undefined || this.entry.to !== 'primary') return read
+    const canary = this.#isDenied('write') ? 'failed' : await this.#ports.write(read.memberId)
+    if (canary === 'failed' && !this.#isDenied('write')) this.#deniedAtMs.write = performance.now()
+    return canary === null ? read : { ...read, canary, result: RESULT_OF_WRITE[canary] }
+  }
+
+  async #read(): Promise<{ readonly outcome: EntryOutcome; readonly waitedMs?: number }> {
+    const { probe, access } = await this.#ports.open()
     try {
       const { outcome, isPooled, isLoginRejected } = await probeEntry(probe, this.entry, access, this.#ports.viewOf)
       if (isLoginRejected) this.#deniedAtMs.login = performance.now()

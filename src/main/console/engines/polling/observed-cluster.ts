@@ -217,7 +217,7 @@ export class ObservedCluster {
   }
 
   /** How its members are reached, with the passwords. */
-  get access(): Pick<ObservedClusterOptions, 'tls' | 'tunnels' | 'target'> {
+  get access(): Pick<ObservedClusterOptions, 'tls' | 'tunnels' | 'target'> & Pick<ConnectionConfig, 'trust'> {
     return this.#options
   }
 

@@ -28,6 +28,10 @@ export class TrustingCluster extends ObservedCluster {
     this.#trust = trust
   }
 
+  override get access(): ObservedCluster['access'] {
+    return { ...super.access, trust: this.#trust }
+  }
+
   /** The connection is refused while the member's certificate is not trusted. */
   override connectionConfigFor(endpoint: string, auth?: Target['auth']): ConnectionConfig | null {
     const config = super.connectionConfigFor(endpoint, auth)

@@ -251,5 +251,11 @@ export const run = fields(
     failure: explanation,
     results: v.array(translations),
   },
-  { pausedAtLeastMs: number, isRouteInDoubt: flag, savedWrites: foundWrites, check: dropped(resultCheckSchema) },
+  {
+    pausedAtLeastMs: number,
+    pausedThrough: fields({ address, aboutMs: number }),
+    isRouteInDoubt: flag,
+    savedWrites: foundWrites,
+    check: dropped(resultCheckSchema),
+  },
 )

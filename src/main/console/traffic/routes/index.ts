@@ -13,9 +13,11 @@ import {
 import { bySurface, fail, ok, t, textOf, type Result } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import type { CallContext, Handlers } from '#wire/handlers'
+import type { WatchedEntry } from '../../engines/entry-points/watcher'
 import type { Participant } from '../../operations'
 import { isEnabled, type Clusters, type Collection, type Controller } from '../../platform/resources'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
+import { entryPointsOf } from './entry-point'
 import { Haproxy } from './haproxy'
 import { drain, routesParticipant } from './participant'
 import { failureOf, withRole } from './ports'
@@ -186,6 +188,8 @@ export class Routes {
     )
     return routeFaults.length === 0 ? observation : { ...observation, routeFaults }
   }
+
+  readonly entryPoints = (): WatchedEntry[] => this.#reconcilers().flatMap(entryPointsOf)
 
   /** Waits briefly for the connections to a reserved member to end. A proxy that is out of reach has its own alert. */
   async drain(clusterId: string, memberId: string, signal: AbortSignal): Promise<void> {

@@ -27,7 +27,7 @@ const conditionOf = ({ result }: EntryReport): Condition =>
     <span class="address">{{ entry.address }}</span><ConditionMark bare :condition="conditionOf(entry)" />
     <template #details>
       <p class="state">{{ formatMessage(entryStateMessage(entry, derivation)) }}</p>
-      <p v-if="mayEdit" class="q-row end">
+      <p v-if="mayEdit && !entry.isRoute" class="q-row end">
         <ResourceActions
           kind="entry"
           variant="quiet"

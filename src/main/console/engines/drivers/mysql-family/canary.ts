@@ -2,10 +2,12 @@
 import * as v from 'valibot'
 import { truncate } from '#core/base'
 import type { CanaryConnection, Driver } from '../../engine'
+import { WrongServerError } from '../../connection/entry-probe'
 import { MemberConnection } from '../../connection/member-connection'
 import { variableRowsSchema } from './responses'
 import { Client, type MysqlError } from './connection'
 import type { Dialect } from './dialect'
+import { identifyServer } from './entry-probe'
 import { CANARY_TABLE } from './spec'
 
 /**
@@ -25,7 +27,7 @@ const WRITE = `INSERT INTO ${CANARY_TABLE} (id, written_at) VALUES (1, UTC_TIMES
 
 export const canaryOf =
   (dialect: Dialect): NonNullable<Driver['openCanary']> =>
-  async ({ endpoint }, access): Promise<CanaryConnection> => {
+  async ({ endpoint, only }, access): Promise<CanaryConnection> => {
     const connection = new MemberConnection(endpoint, { ...access, mayChange: true })
     const client = new Client(connection, dialect)
     const close = (): void => {
@@ -43,6 +45,7 @@ export const canaryOf =
     const write = async (): Promise<string | null> => {
       connection.resetByteCount()
       try {
+        if (only && (await identifyServer(client)).serverKey !== only.serverKey) throw new WrongServerError()
         const [setting] = v.parse(variableRowsSchema, await client.query(READ_ONLY))
         if (setting !== undefined) return `${setting.Variable_name} is ON`
         await client.query(WRITE)

@@ -125,14 +125,14 @@ async function probePort(address: string, { tunnels }: ConnectionConfig, timeout
 }
 
 export const openCanary: NonNullable<Driver['openCanary']> = async (
-  { endpoint, clientAddress },
+  { endpoint, clientAddress, only },
   access,
 ): Promise<CanaryConnection> => {
   if (clientAddress === undefined) throw new TextError(t`${endpoint} does not report a PostgreSQL address.`)
   const [postgres, login] = await Promise.all([driver(), databaseAccess(access, access.auth)])
   const tunnel = access.tunnels?.open(splitEndpoint(clientAddress)) ?? null
   const canary = await postgres
-    .openCanary({ endpoint: clientAddress }, { ...login, tunnel })
+    .openCanary({ endpoint: clientAddress, only }, { ...login, tunnel })
     .catch((error: unknown) => {
       tunnel?.close()
       throw error

@@ -19,4 +19,8 @@ export const ENGINE: EngineDescription = {
   rules: RULES,
 }
 
+/** An expression for the `serverKey` of the server that runs it. */
+export const SERVER_KEY =
+  'pg_catalog.floor(extract(epoch from pg_catalog.pg_postmaster_start_time()) * 1000)::bigint::text'
+
 export const CANARY_TABLE = 'public.quorate_canary'

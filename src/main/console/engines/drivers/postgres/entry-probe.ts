@@ -4,11 +4,12 @@ import { DriverError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import type { EntryProbe, PoolQueue } from '../../connection/entry-probe'
 import { classifyServerError, databaseOf, openPgConnection, type PgConnection } from './connection'
+import { SERVER_KEY } from './constants'
 import { POOLER_READS } from './read-only'
 
 /** Pgpool sends `pg_is_in_recovery` to the primary. A role's own access mode says nothing of the applications'. */
 const IDENTIFY = `set transaction read only; select pg_catalog.pg_backend_pid(), pg_catalog.pg_is_in_recovery(),
-  pg_catalog.floor(extract(epoch from pg_catalog.pg_postmaster_start_time()) * 1000)::bigint::text,
+  ${SERVER_KEY},
   (select setting = 'on' and source not like '%user' from pg_catalog.pg_settings where name = 'default_transaction_read_only')`
 const identitySchema = v.tuple([v.tuple([v.number(), v.boolean(), v.string(), v.boolean()])])
 
