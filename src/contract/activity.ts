@@ -41,7 +41,7 @@ export interface Compared {
 
 /** The names of clients, and all `Work`, are only in the report for those who may read sessions. */
 export type ActivityFinding =
-  | ({ readonly kind: 'slow' } & Omit<Slowness, 'bucketsMs'> & Span)
+  | ({ readonly kind: 'slow' } & Omit<Slowness, 'bucketsMs' | 'isIsolated'> & Span)
   | ({
       /** A replica's peak of lag. */
       readonly kind: 'lag'

@@ -57,7 +57,8 @@ export class SlowWatch {
     const before = this.#frozen ?? buckets.filter((each) => each.fromMs < fromMs && !this.#slowMs.has(each.fromMs))
     const period = buckets.filter((each) => each.fromMs >= fromMs)
     const verdicts = new Map<string, SlowWrites>()
-    for (const { nodeId, holdup, latencyMs, usualMs, standbyIds, bucketsMs } of slownessIn(period, before)) {
+    const slowdowns = slownessIn(period, before).filter(({ isIsolated }) => !isIsolated)
+    for (const { nodeId, holdup, latencyMs, usualMs, standbyIds, bucketsMs } of slowdowns) {
       const open = this.#verdicts.get(nodeId)
       const { sinceMs = bucketsMs[0] ?? fromMs } = open ?? {}
       const isLasting = open?.holdup === holdup || bucketsMs.length >= WINDOW_BUCKETS

@@ -13,7 +13,7 @@ const PAUSE_MS_MAX = 60_000
 /** Of a period's buckets. */
 const REGULAR_SHARE = 0.1
 
-export interface Slowdown extends Omit<Slowness, 'bucketsMs'> {
+export interface Slowdown extends Omit<Slowness, 'bucketsMs' | 'isIsolated'> {
   readonly fromMs: number
   readonly toMs: number
 }
@@ -25,7 +25,7 @@ export const mayBeSlow = ({ timed, clients }: ActivityBucket): boolean =>
 const slowIn = (period: readonly ActivityBucket[], before: readonly ActivityBucket[]): Slowdown[] =>
   slownessIn(period, before)
     .filter(({ latencyMs }) => latencyMs >= SLOW_MS)
-    .map(({ bucketsMs, ...slowness }) => ({
+    .map(({ bucketsMs, isIsolated: _isIsolated, ...slowness }) => ({
       ...slowness,
       fromMs: bucketsMs[0] ?? 0,
       toMs: (bucketsMs.at(-1) ?? 0) + BUCKET_MS,

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { BUCKET_MS, latencyIn, OpenBucket, slownessIn, type ActivityBucket } from '.'
 import { ACTIVITY_LIMITS, type WriteInProgress } from '../observation'
+import { SlowWatch } from './slow-watch'
 
 const SHOP = { application: 'shop', user: 'app' }
 /** It keeps step with none of the loads. */
@@ -21,13 +22,13 @@ function writeAt(ageMs: number, { stages }: Load): WriteInProgress[] {
   return [{ ...write, ageMs }]
 }
 
-function bucketsOf(load: Load, count: number, firstMs = 0): ActivityBucket[] {
+function bucketsOf(load: Load, count: number, firstMs = 0, othersPerSecond = 0): ActivityBucket[] {
   const { sessions, stages, pauseMs } = load
   const cycleMs = stages.reduce((sum, { ms }) => sum + ms, pauseMs)
   return Array.from({ length: count }, (_, index) => {
     const fromMs = firstMs + index * BUCKET_MS
     const bucket = new OpenBucket('n1', fromMs, true)
-    bucket.addWrites(sessions, cycleMs)
+    bucket.addWrites(sessions + (othersPerSecond * cycleMs) / 1_000, cycleMs)
     for (let atMs = fromMs; atMs < fromMs + BUCKET_MS; atMs += POLL_MS) {
       const ages = Array.from({ length: sessions }, (_each, at) => (atMs + (at * cycleMs) / sessions) % cycleMs)
       const all = ages.sort((one, other) => other - one).flatMap((ageMs) => writeAt(ageMs, load))
@@ -114,4 +115,16 @@ test.each([
 
 test('the latency of a period is not that of the oldest writes', () => {
   expect(errorOf(latencyIn(bucketsOf(working(200, 900, 0), 3))?.latencyMs, 900)).toBeLessThan(0.15)
+})
+
+test.each([
+  [20, undefined],
+  [0, 'lock'],
+])('one statement has waited for 50 s, beside %i other writes a second', (othersPerSecond, holdup) => {
+  const blocked: Load = { sessions: 1, stages: [{ wait: 'lock', isTableLock: true, ms: 1e6 }], pauseMs: 0 }
+  const buckets = bucketsOf(blocked, 3, 20_000, othersPerSecond)
+  expect(errorOf(slownessIn(buckets, [])[0]?.latencyMs, 50_000)).toBeLessThan(0.1)
+  const watch = new SlowWatch()
+  watch.judge(buckets)
+  expect(watch.verdictOn('n1')?.slow?.holdup).toBe(holdup)
 })

@@ -18,6 +18,8 @@ const BASELINE_MIN = 2
 const NEVER_USUAL_MS = 400
 /** One long statement is a job, and no slowdown. */
 const WRITES_MIN = 3
+/** Other writes go on if they keep this rate, and this share of their earlier one. */
+const OTHERS = { perSecond: 1, share: 0.75 } as const
 /** Polls do not resolve a faster confirmation by a standby. */
 const CONFIRM_MS_MIN = 1
 
@@ -32,6 +34,8 @@ export interface Slowness extends Work {
   /** Omitted if the engine times only the member as a whole. */
   readonly client?: ClientName
   readonly standbyIds?: readonly string[]
+  /** Only a statement or two have waited, and the member's other writes have gone on. */
+  readonly isIsolated?: true
   /** The starts of the buckets that show it. */
   readonly bucketsMs: readonly number[]
 }
@@ -60,8 +64,11 @@ export const isBaseline = (buckets: readonly ActivityBucket[]): boolean =>
 const clientIn = ({ clients }: ActivityBucket, name: ClientName): ClientBucket | undefined =>
   clients.find((each) => clientKey(each) === clientKey(name))
 
-/** A write is caught halfway through, on average. */
-const sampledMs = (caught: readonly CaughtWrites[]): number => rounded(2 * median(caught.map(({ ageMs }) => ageMs)))
+/** A write is caught halfway through, on average. One that spans buckets is followed to its end. */
+function sampledMs(caught: readonly CaughtWrites[]): number {
+  const agesMs = caught.map(({ ageMs }) => ageMs)
+  return rounded(Math.min(2 * median(agesMs), Math.max(...agesMs) + BUCKET_MS / 2))
+}
 
 const meanMs = (timed: readonly TimedWrites[]): number =>
   rounded(sumOf(timed, ({ totalMs }) => totalMs) / sumOf(timed, ({ count }) => count))
@@ -109,6 +116,9 @@ const newWritesIn = ({ count, ageMs }: CaughtWrites): number => (ageMs < BUCKET_
 const rateIn = (buckets: readonly ActivityBucket[]): number =>
   median(buckets.flatMap(({ writesPerSecond }) => writesPerSecond ?? []))
 
+const haveOthersGoneOn = (period: readonly ActivityBucket[], before: readonly ActivityBucket[]): boolean =>
+  rateIn(period) >= Math.max(OTHERS.perSecond, OTHERS.share * rateIn(before))
+
 /** The mean time for which a commit waits for standbys, by Little's law. Undefined if writes were not counted. */
 function confirmMsIn(buckets: readonly ActivityBucket[]): number | undefined {
   const counted = buckets.filter(({ polls, writesPerSecond }) => polls > 0 && writesPerSecond !== undefined)
@@ -151,7 +161,8 @@ function sampledSlowness(
   const seen = seenIn(period, (bucket) => clientIn(bucket, name)?.caught?.[holdup])
   const caught = seen.map(({ value }) => value)
   if (caught.length === 0 || shareOf(caught, period) < SHARE_MIN[holdup]) return null
-  if (holdup === 'own' && (sumOf(caught, newWritesIn) < WRITES_MIN || !mayHaveWritten(name, before))) return null
+  const areFew = sumOf(caught, newWritesIn) < WRITES_MIN
+  if (holdup === 'own' && (areFew || !mayHaveWritten(name, before))) return null
   // Every client's commits wait for the same standbys.
   const waiterIn = (bucket: ActivityBucket): ClientBucket | undefined =>
     holdup === 'standby' || (holdup === 'queue' && !clientIn(bucket, name)?.caught)
@@ -174,6 +185,7 @@ function sampledSlowness(
     client: { application: name.application, user: name.user },
     basis: 'sampled',
     latencyMs,
+    ...(areFew && haveOthersGoneOn(period, before) && { isIsolated: true }),
     ...(usualMs !== undefined && usualMs <= latencyMs / FACTOR[holdup] && { usualMs }),
   }
 }
