@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import type { ClientWrites } from '../observation'
 import { leader, momentOf, NOW, responding } from './cluster.fixture'
 import { besideEvidence, DEFAULT_THRESHOLDS, derive, ownWritesOf, renderMessage } from './index'
+import { asUntimed } from './untimed'
 import { issueOf } from './member-condition'
 
 const FAILURE = { sinceMs: NOW - 20_000, code: 'NOPERM', errorsPerSecond: 9, writesPerSecond: 1 }
@@ -62,10 +63,11 @@ test('a latency is rounded, and not cut off', () => {
   expect(renderMessage(sentence)).toContain('about 2 s')
 })
 
-test('a collapse without errors only adds a remark', () => {
+test('a collapse without errors changes the headline, and raises no issue', () => {
   const derivation = seen({ silence: { sinceMs: NOW - 60_000, earlierPerSecond: 40 } })
   expect(derivation).toMatchObject({ writes: 'accepted', need: 'well' })
-  expect(renderMessage(derivation.sentence)).toMatch(/^Writes go on.*No client has written to n2 since .* 40 writes/)
+  expect(derivation.sentence.key).toBe('writes.silent')
+  expect(renderMessage(derivation.sentence)).toMatch(/No client has written to n2 since .* 40 writes/)
 })
 
 test('a member does not show the issue of a disabled rule', () => {
@@ -82,7 +84,11 @@ test('a doubt is neither health nor an issue', () => {
 
 test('failed logins alone are quoted with their code, and raise no issue', () => {
   const derivation = seen({ failingLogins: { code: 'WRONGPASS', errorsPerSecond: 2 } })
-  expect(derivation).toMatchObject({ need: 'well', issues: seen({}).issues })
+  expect(derivation).toMatchObject({
+    need: 'well',
+    issues: seen({}).issues,
+    sentence: { key: 'writes.logins-failing' },
+  })
   expect(renderMessage(derivation.sentence)).toContain('2 errors/s (WRONGPASS)')
 })
 
@@ -94,4 +100,9 @@ test.each([
   const derivation = derive(momentOf([early, responding('n1'), responding('n3')]), NOW)
   expect(derivation).toMatchObject({ writes: 'accepted', need: 'well', issues: [], evidence: { kind } })
   expect(besideEvidence(derivation.sentence, derivation.evidence?.sentence?.key).key).toBe(headline)
+})
+
+test.each([{ failure: FAILURE }, { coincidence: FAILURE }])('a console that lags still tells of %j', (clientWrites) => {
+  const { issues } = derive(momentOf([{ ...leader('n2'), clientWrites }, responding('n1')].map(asUntimed)), NOW)
+  expect(issues.filter(({ code }) => code.startsWith('client-'))).toMatchObject([{ severity: 'warning' }])
 })

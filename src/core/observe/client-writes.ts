@@ -3,6 +3,7 @@
  * laid over the finished derivation, and whatever moves traffic or members goes by `ownWritesOf`.
  */
 import type { ClientFailure, ClusterMoment, NodeObservation, Writes } from '../observation'
+import { soleLeaderOf } from './groups'
 import { formatNames, message } from './message-builders'
 import { DEFAULT_LIMITS } from './rules'
 import { slowIssuesOf, WRITES_SLOW } from './slow-writes'
@@ -52,6 +53,7 @@ function coincidenceOf({ clusterId, nodeId, name, clientWrites }: NodeObservatio
         earlier === undefined
           ? message('issue.failed-writes-logged', rates)
           : message('issue.client-errors-rose', { ...rates, earlier }),
+      isStated: true,
       cause: 'cause.client-errors-rose',
       advice: earlier === undefined ? 'advice.logged-failures' : 'advice.client-errors-rose',
     },
@@ -80,6 +82,7 @@ function issueOf(first: Failing, all: readonly Failing[], { writeDropShare }: Th
       writes: total('writesPerSecond'),
       ...(hasFallen && { earlier }),
     }),
+    isStated: true,
     cause: `cause.${topic}`,
     advice: `advice.${topic}`,
     clientsFailSinceMs: Math.min(...all.map(({ failure }) => failure.sinceMs)),
@@ -106,6 +109,14 @@ function idleNotes(members: readonly NodeObservation[]): LocalizedMessage[] {
     earlier: Number(silent.reduce((sum, each) => sum + each.earlierPerSecond, 0).toPrecision(2)),
   }
   return [...(silent.length > 0 ? [message('clients.silent', silence)] : []), ...loginNotes(members)]
+}
+
+/** Writes do not go on if no client makes any, and either the leader's writers have left or logins fail. */
+function withIdleClients(derived: ClusterDerivation, members: readonly NodeObservation[]): ClusterDerivation {
+  const sentence = joinMessages(derived.sentence, ...idleNotes(members))
+  const { silence, failingLogins } = members.find(({ nodeId }) => nodeId === soleLeaderOf(derived))?.clientWrites ?? {}
+  const key = failingLogins ? 'writes.logins-failing' : silence && 'writes.silent'
+  return { ...derived, sentence: key && sentence.key === 'writes.go-on' ? { ...sentence, key } : sentence }
 }
 
 /** It raises no issue, since a single failed write suffices. */
@@ -186,9 +197,6 @@ export function withClientWrites(
   ]
   if (first) return withSideIssues(withFailure(derived, first, failing, thresholds), sideIssues, thresholds)
   const doubted = watched.filter(({ clientWrites }) => clientWrites?.isInDoubt)
-  const judged =
-    doubted.length > 0
-      ? withDoubt(derived, doubted)
-      : { ...derived, sentence: joinMessages(derived.sentence, ...idleNotes(members)) }
+  const judged = doubted.length > 0 ? withDoubt(derived, doubted) : withIdleClients(derived, members)
   return withSideIssues(judged, sideIssues, thresholds)
 }

@@ -24,8 +24,8 @@ export function evidenceOf(
     return { kind: 'none', sentence: message('evidence.obstacle') }
   if (responding.some(({ clientWrites }) => clientWrites?.isTooEarly))
     return { kind: times.length > 0 ? 'idle' : 'none', sentence: message('evidence.early') }
-  const rejectsLogins = responding.some(({ clientWrites }) => clientWrites?.failingLogins)
+  const isHindered = responding.some(({ clientWrites }) => clientWrites?.failingLogins ?? clientWrites?.slow)
   return times.length > 0
-    ? { kind: 'idle', sentence: message(rejectsLogins ? 'evidence.obstacle' : 'evidence.idle') }
+    ? { kind: 'idle', sentence: message(isHindered ? 'evidence.obstacle' : 'evidence.idle') }
     : { kind: 'none', sentence: message('evidence.unseen') }
 }

@@ -11,6 +11,8 @@ export const PROGRESS_MESSAGES = {
   'evidence.obstacle': t`No recent commit seen.`,
   'evidence.unseen': t`Nothing appears to block writes. Commits are not visible to Quorate.`,
   'writes.clients-failing': t`Clients are getting errors.`,
+  'writes.logins-failing': t`Clients cannot log in.`,
+  'writes.silent': t`Clients have gone quiet.`,
   'clients.logins-failing': t`Logins to {names} keep failing, at {errorsKey}, and no client is writing. Check the log to see whether an application is locked out.`,
   'clients.silent': t`No client has written to {names} since {sinceAtMs}; the previous rate was {earlier} writes/s.`,
   'clients.in-doubt': t`Client writes have just failed on {names}, and hardly any have succeeded.`,

@@ -78,7 +78,9 @@ for (const engine of [postgres, mariadb, redis])
       console.log(engine.name, errors, (await summaryOf(site))?.sentence)
       expect(Math.min(errors.duplicate, errors.typo)).toBeGreaterThan(20)
       expect.soft(describeIncidents(await incidentsSince(site, fromMs))).toBe(describeIncidents([]))
-      await expect.poll(async () => (await summaryOf(site))?.sentence).toMatch(/^Writes go on.*No client has written/)
+      await expect
+        .poll(async () => (await summaryOf(site))?.sentence)
+        .toMatch(/^Clients have gone quiet.*No client has written/)
     })
 
 test
