@@ -4,6 +4,7 @@ import { ESTATE_SITUATIONS } from './estate'
 import { FAULT_SITUATIONS } from './faults'
 import { HARMLESS_SITUATIONS } from './harmless'
 import { RESTART_SITUATIONS } from './restarts'
+import { SETTING_SITUATIONS } from './settings'
 import type { Situations } from './situation'
 import { SUCCESSION_SITUATIONS } from './successions'
 
@@ -13,6 +14,7 @@ export const SITUATIONS: Situations = {
   ...RESTART_SITUATIONS,
   ...HARMLESS_SITUATIONS,
   ...CLIENT_ERROR_SITUATIONS,
+  ...SETTING_SITUATIONS,
   ...ACTIVITY_SITUATIONS,
   ...ESTATE_SITUATIONS,
 }

@@ -1,6 +1,6 @@
 /** Finds the record of a rule, shared or an engine's own, from what an alert or an incident has stored. */
 import { raisesAlert, type EngineAlertRule, type EngineRule } from '#contract/engines'
-import type { Translations } from '#core/base'
+import { english, type Translations } from '#core/base'
 import { SHARED_RULES } from '#core/observe'
 import type { IncidentTraits } from '#core/observe/rules/rule'
 import { SIGHTINGS } from '#core/observe/rules/sightings'
@@ -30,3 +30,21 @@ export function alertRuleAdvising(advice: string): EngineAlertRule | undefined {
 /** Undefined if the advice is its own step. */
 export const stepOfAdvice = (advice: string): Step | undefined =>
   engineRuleAdvising(advice)?.step ?? SHARED_STEPS.get(advice)
+
+/**
+ * True if a rule's texts name the setting: the rule with this advice, or without one any rule about stopped writes. A
+ * short word, such as `save`, could be ordinary English there.
+ */
+export function namesSetting(advice: string, name: string): boolean {
+  const own = alertRuleAdvising(advice)
+  const rules = own ? [own] : ENGINE_RULES.filter(raisesAlert).filter(({ shows }) => shows.includes('writes'))
+  const texts = rules.flatMap((rule) => [rule.message, rule.cause ?? '', rule.advice])
+  return (
+    !/^[a-z]{1,8}$/.test(name) &&
+    texts.some((text) =>
+      english(text)
+        .split(/[^\w-]+/)
+        .includes(name),
+    )
+  )
+}

@@ -125,6 +125,15 @@ const past = v.object({
   isFinal: v.exactOptional(v.boolean()),
 })
 
+export const changeSchema = v.object({
+  atMs: number,
+  afterMs: v.exactOptional(number),
+  kind: v.string(),
+  metric: v.string(),
+  nodeId: v.nullable(v.string()),
+  sentence,
+})
+
 export const accountSchema = v.object({
   clusterId: v.string(),
   /** `gap`: only the evidence on unobserved time has shown it. `files` claim nothing of the present. */
@@ -190,6 +199,14 @@ export const accountSchema = v.object({
     }),
   ),
   diagnosis: v.exactOptional(diagnosisSchema),
+  /** What had changed on the members before it. */
+  comparison: v.exactOptional(
+    v.object({
+      listed: v.array(changeSchema),
+      omitted: number,
+      uncompared: v.array(v.object({ sentence, grant: v.nullable(v.string()) })),
+    }),
+  ),
   /** As of the latest poll. Absent if no poll has seen it. */
   facts: v.exactOptional(factsSchema),
   actions: v.exactOptional(v.array(actionSchema)),

@@ -13,21 +13,12 @@ import {
 import type { ConsoleMessageKey } from '#contract/console-messages'
 import { truncate, type Text } from '#core/base'
 import { message, type LocalizedMessage } from '#core/observe'
-import { accountSchema, createAccount, flag, number, sentenceSchema as sentence, texts, type Account } from './account'
+import { accountSchema, changeSchema, createAccount, flag, number, texts, type Account } from './account'
 import { pagingSchema } from './judge/facts'
 import { INCIDENT_LIMITS } from './limits'
 
 /** `upgradeIncident` converts earlier ones. */
 export const RECORD_VERSION = 3
-
-const change = v.object({
-  atMs: number,
-  afterMs: v.exactOptional(number),
-  kind: v.string(),
-  metric: v.string(),
-  nodeId: v.nullable(v.string()),
-  sentence,
-})
 
 export const incidentRecordSchema = v.object({
   ...accountSchema.entries,
@@ -59,14 +50,7 @@ export const incidentRecordSchema = v.object({
   notes: v.exactOptional(v.array(incidentNoteSchema)),
   acknowledgements: v.exactOptional(v.array(acknowledgementSchema)),
   /** The metrics that deviated. Earlier releases stored changed parameters here too. */
-  changedFirst: v.exactOptional(v.array(change)),
-  comparison: v.exactOptional(
-    v.object({
-      listed: v.array(change),
-      omitted: number,
-      uncompared: v.array(v.object({ sentence, grant: v.nullable(v.string()) })),
-    }),
-  ),
+  changedFirst: v.exactOptional(v.array(changeSchema)),
   paging: v.exactOptional(pagingSchema),
   /** Until then its card stays open, also after `untilMs`. Earlier releases closed it. */
   staysOpen: flag,

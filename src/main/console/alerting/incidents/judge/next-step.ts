@@ -1,7 +1,7 @@
 /** Chooses the one next step: protect the data, remove the cause, restore writes, repair, then account for losses. */
 import { personOf } from '#contract/approvals'
 import { type CauseLink } from '#contract/diagnosis'
-import type { NextStep, PendingRepair, TakenAction } from '#contract/judgement'
+import type { JudgedCause, NextStep, PendingRepair, TakenAction } from '#contract/judgement'
 import { restoreStoreStep } from '#contract/judgement-clusters'
 import { JUDGEMENT_MESSAGES, judgementMessage } from '#contract/judgement-messages'
 import { isDecision } from '#contract/plans'
@@ -12,6 +12,7 @@ import { alertRuleAdvising, engineRuleAdvising, traitsOf } from '#console/engine
 import { hasLostWrites } from '../failovers'
 import type { Account } from '../account'
 import { memberOf, stillRunningOf, type Effects } from './effects'
+import { revertSetting } from './changed-settings'
 import { askHosts, recoverCluster } from './cluster-down'
 import { recoverMajority } from './lost-majority'
 import { replacePrimary, replaceUnfitPrimary, withStartExplained } from './lost-primary'
@@ -260,6 +261,7 @@ const REMEDIES: readonly Choice[] = [
   confirmPrimary,
   isolateCopy,
   releaseLock,
+  revertSetting,
   replaceUnfitPrimary,
   removeCause,
   replacePrimary,
@@ -319,13 +321,18 @@ function stepForFiles(record: Account, causes: readonly CauseLink[]): Proposal {
   return { ...chosen, action: { kind: 'wait' } }
 }
 
-function proposedStep(record: Account, effects: Effects, causes: readonly CauseLink[]): Proposal | null {
+function proposedStep(
+  record: Account,
+  effects: Effects,
+  causes: readonly CauseLink[],
+  cause: JudgedCause | null,
+): Proposal | null {
   const { facts, untilMs, source } = record
   if (source === 'files') return stepForFiles(record, causes)
   if (untilMs === null && facts !== undefined) {
     // A member that is only cut off needs no repair of its own.
     const toRepair = effects.toRepair.filter(({ state }) => state !== 'cut-off')
-    const found = { ...effects, toRepair, record, facts, causes }
+    const found = { ...effects, toRepair, record, facts, causes, cause }
     const chosen = firstAccepted(REMEDIES, found) ?? firstAccepted(FALLBACKS, found)
     if (chosen) return withRetirement(chosen, found)
     if (effects.writes.state === 'stopped') return step(record, 'await-writes', { kind: 'wait' })

@@ -1,6 +1,6 @@
 /** Words the step for one cause, symptom, member or loss. `next-step.ts` chooses among them. */
 import type { CauseLink } from '#contract/diagnosis'
-import type { NamedMember, NextAction, NextStep, PendingRepair } from '#contract/judgement'
+import type { JudgedCause, NamedMember, NextAction, NextStep, PendingRepair } from '#contract/judgement'
 import { JUDGEMENT_MESSAGES, judgementMessage, type JudgementKey } from '#contract/judgement-messages'
 import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
 import { isListable } from '#contract/lost-writes'
@@ -24,6 +24,8 @@ export interface Case extends Effects {
   readonly record: Account
   readonly facts: Facts
   readonly causes: readonly CauseLink[]
+  /** The one that the judgement names. */
+  readonly cause: JudgedCause | null
 }
 
 /** A step that the gate has yet to judge. */

@@ -1,0 +1,51 @@
+import { expect, test } from 'vitest'
+import { judge } from '.'
+import type { IncidentRecord } from '../incident-record'
+import { diagnosed, headOf, member, recordOf, SINCE_MS, STOPPED, symptom } from './records.fixture'
+
+const BLOCKED = 'postgres.commits-blocked'
+
+const changeOf = (parameter: string, more: object = {}) => ({
+  kind: 'parameter-changed',
+  metric: `parameter.${parameter}`,
+  nodeId: 'id-pg2',
+  atMs: SINCE_MS - 2_000,
+  sentence: { key: 'event.parameter-changed', parameters: { name: 'pg2', parameter, from: 'a', to: 'x' } },
+  ...more,
+})
+
+function judged(listed: ReturnType<typeof changeOf>[], change: Partial<IncidentRecord> = {}) {
+  const head = headOf(BLOCKED, { advice: `advice.${BLOCKED}`, stopsWrites: true })
+  const facts = { ...STOPPED, members: [member('pg2', null)], symptoms: [symptom(BLOCKED)] }
+  return judge(recordOf({ head, comparison: { listed, omitted: 0, uncompared: [] }, ...change }, facts))
+}
+
+test.each([
+  ['fits', changeOf('synchronous_standby_names'), 'parameter-changed'],
+  ['has no known time', changeOf('synchronous_standby_names', { afterMs: SINCE_MS - 600_000 }), 'parameter-changed'],
+  ['does not fit', changeOf('work_mem'), BLOCKED],
+  ['fits another symptom', changeOf('max_connections'), BLOCKED],
+  ['is old', changeOf('synchronous_standby_names', { atMs: SINCE_MS - 600_000 }), BLOCKED],
+  ['is on a bystander', changeOf('synchronous_standby_names', { nodeId: 'id-pg3' }), BLOCKED],
+])('a changed setting that %s', (_what, change, kind) => {
+  expect(judged([change]).cause?.kind).toBe(kind)
+})
+
+test('a link of the chain is no worse than a setting', () => {
+  expect(judged([changeOf('synchronous_standby_names')], diagnosed('lock')).cause?.kind).toBe('lock')
+})
+
+test('the step reverts the cause, and no other setting', () => {
+  const { nextStep } = judged([changeOf('work_mem'), changeOf('synchronous_standby_names')])
+  expect(nextStep).toMatchObject({
+    code: 'revert-setting',
+    sentence: { parameters: { setting: 'synchronous_standby_names' } },
+  })
+})
+
+test('a busy host is the cause only of its own alert', () => {
+  const busy = { head: headOf('host-cpu'), keys: ['host-cpu:n2', `${BLOCKED}:id-pg2`] }
+  expect(judged([], busy).cause).toBeNull()
+  expect(judged([changeOf('synchronous_standby_names')], busy).cause?.kind).toBe('parameter-changed')
+  expect(judge(recordOf(busy, { members: [] })).cause?.kind).toBe('host-cpu')
+})
