@@ -618,6 +618,8 @@ export interface NodeObservation extends Localized<'reason'> {
   readonly startedAtMs?: number
   /** What the server tells any client of itself, so that it is recognised behind an entry point. */
   readonly serverKey?: string
+  /** It is polled through a proxy, a pooler or a forwarded port: the server listens at another address. */
+  readonly isRelayed?: true
   /** Reported by a leader: the latest promotions that the engine remembers, by the member's clock. Oldest first. */
   readonly promotions?: readonly { readonly memberId: string; readonly atMs: number; readonly isPlanned?: true }[]
   /** Added by the console to the observation of the member that its canary writes to. */

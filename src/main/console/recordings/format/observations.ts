@@ -259,7 +259,7 @@ export const observation = fields(
     untested: fields({ name: term, unknownClaims: v.array(code) }),
     ...all(address, 'clientAddress', 'publishedAddress'),
     ...all(id, 'lockHolderId', 'rivalOf'),
-    isCopy: flag,
+    ...all(flag, 'isCopy', 'isRelayed'),
     pausedBy: v.array(text),
     persistence: fields(
       { kind: code, keys: number },

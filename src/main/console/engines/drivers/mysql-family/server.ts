@@ -94,6 +94,7 @@ export function buildServerObservation(
     rttMs: clock.rttMs,
     ...startedAt(clock.value - (server.uptime ?? Number.NaN)),
     serverKey: serverKeyOf(server),
+    ...(!endpoint.endsWith(`:${server.port}`) && { isRelayed: true }),
     ...(Object.keys(peerStatus).length > 0 && { peerStatus }),
     readings: [
       ...fields.readings,

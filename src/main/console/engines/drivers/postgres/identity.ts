@@ -4,6 +4,7 @@
  * others are matched against those. Pure.
  */
 import { createHash } from 'node:crypto'
+import { isIPv4 } from 'node:net'
 import { joinHostPort } from '#core/base'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { splitEndpoint } from '../../connection/transport'
@@ -87,6 +88,13 @@ export function upstreamEndpoints(poll: PollResult): string[] {
 
 /** Behind a forwarded port, the server's own loopback is not the host that Quorate connects to. */
 export const isForwarded = ({ endpoint, status }: PollResult): boolean => splitEndpoint(endpoint).port !== status.port
+
+/** A proxy on another host may use the server's port. A host name is not resolved, so it does not show that. */
+export function isRelayed(poll: PollResult): boolean {
+  const [{ host }, { address }] = [splitEndpoint(poll.endpoint), poll.status]
+  const isElsewhere = isIPv4(host) && !isLocalHost(host) && isIPv4(address ?? '') && host !== address
+  return poll.isPooled === true || isForwarded(poll) || isElsewhere
+}
 
 const runIdOf = ({ systemId, startedAt, port }: Status): string => digest(systemId, startedAt, port)
 

@@ -74,3 +74,9 @@ export const connectionCount = (info: Fields): number =>
   numericField(info, 'cluster_connections', 0)
 
 export const connectionUsage = (info: Fields): number => connectionCount(info) / numericField(info, 'maxclients')
+
+/** True if the server has another port than the polled one. One that takes only TLS may report 0. */
+export function isRelayed({ endpoint, info }: PollContext): boolean {
+  const port = Number(info.value.get('tcp_port'))
+  return port > 0 && !endpoint.endsWith(`:${port}`)
+}

@@ -24,7 +24,7 @@ import {
   requiredField,
   type Fields,
 } from './fields'
-import { isMasterLinkUp, isPrimary, productOf, versionOf, type PollContext } from './info'
+import { isMasterLinkUp, isPrimary, isRelayed, productOf, versionOf, type PollContext } from './info'
 import { HEARTBEAT_MS, peerStatusOf, livenessAfter, type PeerLiveness } from './liveness'
 import { replicasOf } from './replica-list'
 import { toMemberClaim, epochOf, replicationOf, buildServerObservation } from './server'
@@ -213,6 +213,7 @@ export function buildServerResponse(
       }),
       ...(hasLostSource && !isUnknown(sourceId) && { peerStatus: { ...replication.peerStatus, [sourceId]: 'down' } }),
       clientAddress: self.name,
+      ...(isRelayed(context) && { isRelayed: true }),
       groups: [
         {
           ...group,
