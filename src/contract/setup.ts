@@ -1,9 +1,18 @@
 /** Setup: one flow from a host's name to a fully connected cluster, and the checklist of what a cluster still lacks. */
 import * as v from 'valibot'
 import type { Failure, Translations } from '#core/base'
+import type { EntryTarget } from '#core/observation'
 import type { ClusterInfo } from './clusters'
 import { ADMIN_VIEW, call, notForwarded } from './define'
-import { composeSchema, givenEndpointSchema, heldSecretsId, loginSchema, passwordFile, targetSchema } from './engines'
+import {
+  composeSchema,
+  endpointSchema,
+  givenEndpointSchema,
+  heldSecretsId,
+  loginSchema,
+  passwordFile,
+  targetSchema,
+} from './engines'
 import { clusterId, clusterName } from './fields'
 import { marked } from './marks'
 import { SERVICES_MAX, type Service } from './operation-settings'
@@ -52,6 +61,22 @@ export interface SetupChoice {
   readonly label: string
 }
 
+/** Where a proxy or a pooler may listen. Nothing has connected to it. */
+export interface EntrySuggestion {
+  readonly address: string
+  readonly program: string
+}
+
+/** An address that was attached as a member, and may rather be an entry point. */
+export interface ProxyOffer {
+  readonly address: string
+  readonly to: EntryTarget
+  /** The cluster that it leads to, which may have been attached earlier under its members' own addresses. */
+  readonly clusterId: string
+  readonly cluster: string
+  readonly text: Translations
+}
+
 export interface Setup {
   readonly setupId: string
   /**
@@ -69,6 +94,10 @@ export interface Setup {
   readonly checklist: readonly ChecklistItem[]
   readonly hosts: readonly SetupHost[]
   readonly findings: readonly SetupFinding[]
+  /** The addresses of the cluster's entry points. */
+  readonly entries: readonly string[]
+  /** Null if the user is not asked for an entry point: the cluster has one, or its engine probes none. */
+  readonly suggestedEntries: readonly EntrySuggestion[] | null
   /** The names of the clusters that ticking operations applies to. */
   readonly operated: readonly string[]
   /** The logins whose passwords this setup has reset. */
@@ -109,6 +138,10 @@ const usePasswords = v.exactOptional(tick)
 const { daemon, relay } = composeSchema.entries
 const secondPassword = v.exactOptional(loginSchema.entries.password)
 const login = v.exactOptional(v.object({ ...loginSchema.entries, secondPassword }))
+
+export const entryAddressSchema = v.pipe(endpointSchema, v.maxLength(300))
+/** The addresses that the user has approved for the monitoring login, as entry points to the primary. */
+const entries = v.exactOptional(v.pipe(v.array(marked(entryAddressSchema, 'audited', 'address')), v.maxLength(64)))
 
 const wishesSchema = v.object({
   operations: tick,
@@ -163,6 +196,8 @@ const step = <Schema extends v.GenericSchema>(input: Schema) =>
 export const setupContract = notForwarded({
   /** Reads the members' logs and hosts, and uses recent checks of the logins. Changes nothing. */
   'setup.checklist': call<readonly ChecklistItem[]>('read')(v.object({ clusterId }), [], SETUP_TIMEOUT_MS),
+  /** Uses the latest polls, and connects to nothing. */
+  'setup.proxies': call<readonly ProxyOffer[]>('admin', ADMIN_VIEW)(v.object({ clusterId }), []),
   /** Finds and attaches the cluster and its store. Logs in only to hosts that the user has named or approved. */
   'setup.start': step(requestSchema),
   'setup.choose': step(v.object({ setupId, choice: marked(line, 'audited') })),
@@ -180,5 +215,5 @@ export const setupContract = notForwarded({
   ),
   'setup.plan': call<GrantsPlan>('admin', ADMIN_VIEW)(v.object({ setupId, wishes: wishesSchema }), errors),
   /** Saves the findings, runs the plan if there is an `admin`, and uses each login of the script that works. */
-  'setup.apply': step(v.object({ setupId, wishes: wishesSchema, admin: login })),
+  'setup.apply': step(v.object({ setupId, wishes: wishesSchema, admin: login, entries })),
 })

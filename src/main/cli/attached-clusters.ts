@@ -21,6 +21,7 @@ import type { Calls, Context } from './context'
 import { EXIT } from './exit-codes'
 import { must, failed, printed, type Outcome } from './outcome'
 import { pasteable } from './pasteable'
+import { proxyOffers } from './proxy-offers'
 import { isRemote } from './running-console'
 import type { AddressTarget, TargetFlags } from './target'
 import { withNamedContext, withTunnels } from './tunnels'
@@ -181,10 +182,8 @@ export async function attachAddress(
       storedTarget.ok && storedTarget.value.secretsHeld === 'memory'
         ? '\nThis console has no secret store. After a restart, repeat this command to provide the password again.'
         : ''
-    return clusterOutcome(
-      `${attached.name} is attached: ${attached.engine}.${notice}${warning}${await connectionWarnings(context, target)}${await dependencySuggestions(context, attached.id)}`,
-      attached,
-    )
+    const text = `${attached.name} is attached: ${attached.engine}.${notice}${warning}${await connectionWarnings(context, target)}${await dependencySuggestions(context, attached.id)}`
+    return clusterOutcome([text, ...(await proxyOffers(context, attached.id))].join('\n'), attached)
   }
   // A first connection from this process stores what these two options allow, so that it also applies to the console.
   return target.via !== undefined && (flags.acceptNew === true || flags.allowCommands === true)

@@ -13,6 +13,7 @@ import { defineCommand } from './define-command'
 import { engineTokenFile, secretFileOf, tokenFileOption, type SecretFlags } from './engine-token'
 import { findCluster } from './find-cluster'
 import { must, failed, type Outcome } from './outcome'
+import { proxyOffers } from './proxy-offers'
 import { readPassword } from './password-file'
 import { formatColumns } from './columns'
 import { isRemote } from './running-console'
@@ -113,7 +114,8 @@ async function addAddress(context: Context, _cluster: string, text: string): Pro
   if (!v.is(givenEndpointSchema, endpoint))
     return usageError('The address is not in host:port format.', 'For example: db2.example.com:5432')
   await context.call('engines.addEndpoint', { clusterId: cluster.id, endpoint }, { timeoutMs: VIA_SSH_TIMEOUT_MS })
-  return clusterOutcome(`${endpoint} is now monitored as a member of ${cluster.name}.`, cluster)
+  const added = `${endpoint} is now monitored as a member of ${cluster.name}.`
+  return clusterOutcome([added, ...(await proxyOffers(context, cluster.id))].join('\n'), cluster)
 }
 
 const CLUSTER = ['<cluster>', 'name or id of an attached cluster'] as const

@@ -1,13 +1,12 @@
 /** The command line asks the person at the terminal: `script` gives it one. */
-import { execFileSync, spawn } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import type { AddressInfo } from 'node:net'
 import path from 'node:path'
 import ssh2 from 'ssh2'
 import { expect, it, onTestFinished } from 'vitest'
-import { built } from '../support/built'
 import { temporaryFolder } from '../support/folders'
-import { run } from '../support/quorate'
+import { atTerminal, run } from '../support/quorate'
 import { until } from '../support/until'
 
 const [PASSPHRASE, FIRST, SECOND] = ['open sesame', 'first secret', '123456']
@@ -51,26 +50,6 @@ async function startServer(): Promise<string> {
     `Host db1\n  HostName 127.0.0.1\n  Port ${(server.address() as AddressInfo).port}\n  User ops\n  IdentityFile ${folder}/user\n  IdentitiesOnly yes\n  IdentityAgent none\n  UserKnownHostsFile ${folder}/known_hosts\n  GlobalKnownHostsFile /dev/null\n`,
   )
   return config
-}
-
-interface AtTerminal {
-  readonly screen: () => string
-  readonly type: (text: string) => void
-  readonly ended: Promise<number | null>
-}
-
-function atTerminal(...argv: readonly string[]): AtTerminal {
-  const command = [process.execPath, built.cliEntry, ...argv].map((word) => `'${word}'`).join(' ')
-  const child = spawn('script', ['-qefc', command, '/dev/null'])
-  let screen = ''
-  child.stdout.on('data', (part: Buffer) => {
-    screen += part.toString()
-  })
-  return {
-    screen: () => screen,
-    type: (text) => void child.stdin.write(text),
-    ended: new Promise((resolve) => child.once('close', resolve)),
-  }
 }
 
 it.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'))(

@@ -39,3 +39,24 @@ export function quorate(
  * gets its own.
  */
 export const run = (...argv: readonly string[]): Promise<Ended> => quorate(argv, '', process.platform === 'linux').ended
+
+interface AtTerminal {
+  readonly screen: () => string
+  readonly type: (text: string) => void
+  readonly ended: Promise<number | null>
+}
+
+/** `script` gives the command a terminal. */
+export function atTerminal(...argv: readonly string[]): AtTerminal {
+  const command = [process.execPath, built.cliEntry, ...argv].map((word) => `'${word}'`).join(' ')
+  const child = spawn('script', ['-qefc', command, '/dev/null'])
+  let screen = ''
+  child.stdout.on('data', (part: Buffer) => {
+    screen += part.toString()
+  })
+  return {
+    screen: () => screen,
+    type: (text) => void child.stdin.write(text),
+    ended: new Promise((resolve) => child.once('close', resolve)),
+  }
+}

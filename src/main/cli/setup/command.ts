@@ -1,6 +1,7 @@
 /** `quorate cluster setup`: from a host's name to a fully connected cluster. */
 import { InvalidArgumentError, Option, type Command } from 'commander'
-import { DEFAULT_LOGIN_PREFIX, LOGIN_PREFIX } from '#contract/setup'
+import * as v from 'valibot'
+import { DEFAULT_LOGIN_PREFIX, entryAddressSchema, LOGIN_PREFIX } from '#contract/setup'
 import type { Context } from '../context'
 import { defineCommand } from '../define-command'
 import { sshConnectOptions } from '../ssh-options'
@@ -10,6 +11,11 @@ import type { SetupFlags } from './request'
 function parsePrefix(text: string): string {
   if (LOGIN_PREFIX.test(text)) return text
   throw new InvalidArgumentError('Use up to 20 lower-case letters, digits and underscores, starting with a letter.')
+}
+
+function parseEntry(text: string, earlier: readonly string[] = []): string[] {
+  if (v.is(entryAddressSchema, text)) return [...earlier, text.trim()]
+  throw new InvalidArgumentError('Specify a host and a port, such as db.internal:5432.')
 }
 
 export const setupCommand = (environment: NodeJS.ProcessEnv): Command =>
@@ -34,6 +40,11 @@ export const setupCommand = (environment: NodeJS.ProcessEnv): Command =>
     .option('--canary', 'also turn on the canary, with its own login')
     .option('--activity', 'also grant what shows who writes and who waits, if the engine needs it')
     .option('--userstat', 'also turn on the setting userstat on every member that has it, until it restarts')
+    .option(
+      '--entry <address>',
+      'also watch this HOST:PORT, through which applications write; it gets the monitoring login; repeatable',
+      parseEntry,
+    )
     .option('--yes', 'approve the hosts, the findings and the plan without asking')
     .option('--skip-hosts', 'do not inspect further hosts; their logs and commands will be unavailable')
     .option('--pick <choice>', 'which cluster to set up, if the target has several')

@@ -1,8 +1,15 @@
 /** The texts and the JSON of `cluster setup`. */
+import * as v from 'valibot'
 import { parse, stringify } from 'yaml'
 import { serviceArguments } from '#contract/operation-settings'
 import { commandLine } from '#contract/receivers'
-import type { GrantsPlan, Setup, SetupWishes } from '#contract/setup'
+import {
+  entryAddressSchema,
+  type EntrySuggestion,
+  type GrantsPlan,
+  type Setup,
+  type SetupWishes,
+} from '#contract/setup'
 import { english } from '#core/base'
 import { verbatim } from '#main/terminal/screen'
 import { publicIdentity } from '../attached-clusters'
@@ -14,11 +21,12 @@ const REMARKS = ['no-commands', 'unsupported']
 
 export const paragraphs = (...parts: readonly (string | false)[]): string => parts.filter(Boolean).join('\n\n')
 
-export const formatChecklist = ({ clusters, checklist }: Setup): string =>
+export const formatChecklist = ({ clusters, checklist, entries }: Setup): string =>
   paragraphs(
     clusters.map(({ name, engine }) => `${name} is attached: ${engine}.`).join('\n'),
     checklist.length > 0 &&
       formatColumns(checklist.map(({ state, title, text }) => [`${MARKS[state]} ${english(title)}`, english(text)])),
+    entries.length > 0 && `Entry points: ${entries.join(', ')}`,
   )
 
 export const formatProblems = ({ problems, notes }: Setup): string =>
@@ -61,6 +69,15 @@ export const formatFindings = ({ findings }: Setup): string =>
     ])
     .join('\n')
 
+export const formatSuggestions = (suggestions: readonly EntrySuggestion[]): string =>
+  formatColumns(suggestions.map(({ address, program }, at) => [`  ${at + 1}.`, address, program]))
+
+/** Reads an address, or the number of a suggestion. Null if the answer is neither. */
+export function entryIn(answer: string, suggestions: readonly EntrySuggestion[]): string | null {
+  const address = suggestions.find((_, at) => String(at + 1) === answer)?.address ?? answer
+  return v.is(entryAddressSchema, address) ? address : null
+}
+
 export const formatSteps = (steps: GrantsPlan['steps']): string =>
   steps.map(({ title, command }, at) => `${at + 1}. ${english(title)}:\n${command.replace(/^/gm, '   ')}`).join('\n')
 
@@ -75,21 +92,30 @@ export const formatRoot = ({ rootEnables }: GrantsPlan, isWished: boolean): stri
     : `Nothing that amounts to root is granted. --grant-root would allow ${english(rootEnables)}.`)
 
 export const publicSetup = (
-  { clusters, checklist, hosts, resetLogins, problems }: Setup,
+  { clusters, checklist, hosts, entries, suggestedEntries, resetLogins, problems }: Setup,
   isComplete: boolean,
 ): object => ({
   complete: isComplete,
   clusters: clusters.map(publicIdentity),
   checklist: checklist.map(({ id, state, text }) => ({ id, state, text: english(text) })),
   hostsToApprove: hosts.map(({ host }) => host),
+  entries,
+  suggestedEntries: suggestedEntries ?? [],
   resetLogins,
   problems: problems.map(({ code, message, hint = null }) => ({ code, message, hint })),
 })
 
-/** Cuts an exported configuration down to the clusters of the setup. */
+/** Cuts an exported configuration down to the clusters of the setup, with their entry points. */
 export function yamlOf({ clusters: [own] }: Setup, exported: string): string {
-  const { clusters = [] } = parse(exported) as { clusters?: { name: string; dependsOn?: string }[] }
+  const { clusters = [], entries = [] } = parse(exported) as {
+    clusters?: { name: string; dependsOn?: string }[]
+    entries?: { cluster: string }[]
+  }
   const names = new Set([own?.name])
   for (const each of names) names.add(clusters.find(({ name }) => name === each)?.dependsOn)
-  return stringify({ clusters: clusters.filter(({ name }) => names.has(name)) }, { lineWidth: 0 })
+  const ownEntries = entries.filter(({ cluster }) => names.has(cluster))
+  return stringify(
+    { clusters: clusters.filter(({ name }) => names.has(name)), ...(ownEntries.length > 0 && { entries: ownEntries }) },
+    { lineWidth: 0 },
+  )
 }

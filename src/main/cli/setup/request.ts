@@ -21,6 +21,7 @@ export interface SetupFlags extends TargetFlags {
   readonly canary?: true
   readonly activity?: true
   readonly userstat?: true
+  readonly entry?: readonly string[]
   readonly yes?: true
   readonly skipHosts?: true
   readonly pick?: string

@@ -11,7 +11,9 @@ import { EXIT } from '../exit-codes'
 import { abort, exitCodeOf, must, printed, type Outcome } from '../outcome'
 import { readPassword } from '../password-file'
 import { pasteable } from '../pasteable'
+import { entryAddCommand, proxyOffers } from '../proxy-offers'
 import {
+  entryIn,
   formatChecklist,
   formatFindings,
   formatHosts,
@@ -19,6 +21,7 @@ import {
   formatRoot,
   formatProblems,
   formatSteps,
+  formatSuggestions,
   paragraphs,
   publicSetup,
   remainderOf,
@@ -118,6 +121,7 @@ class SetupRun {
     const { setupId, checklist, operated } = setup
     const plan = await call('setup.plan', { setupId, wishes: this.#wishes })
     const admin = await this.#administrator(plan, adminPassword)
+    const entries = await this.#entries(setup)
     const runsAs = admin?.user ?? plan.containerAdministrator
     const turnsOn = (id: 'operations' | 'canary'): boolean =>
       this.#wishes[id] && checklist.some((each) => each.id === id && each.state === 'off')
@@ -128,9 +132,43 @@ class SetupRun {
       this.#wishes.root === true && formatRoot(plan, true),
       turnsOn('operations') && `Operations will be allowed on ${operated.join(' and ')}.`,
       turnsOn('canary') && 'The canary will write every 5 seconds.',
+      entries.length > 0 && `Quorate will probe ${entries.join(' and ')} every 5 seconds, with the monitoring login.`,
     )
     if (changes !== '' && !(await this.#approves(changes, 'Apply these changes?'))) return setup
-    return call('setup.apply', { setupId, wishes: await this.#kept(setup, plan), ...(admin && { admin }) }, PATIENTLY)
+    const wishes = await this.#kept(setup, plan)
+    return call(
+      'setup.apply',
+      { setupId, wishes, ...(admin && { admin }), ...(entries.length > 0 && { entries }) },
+      PATIENTLY,
+    )
+  }
+
+  /** Returns the entry points to add. They get a password, so `--yes` accepts no suggestion. */
+  async #entries({ entries, suggestedEntries }: Setup): Promise<string[]> {
+    const { flags } = this.#context
+    if (flags.entry) return flags.entry.filter((each) => !entries.includes(each))
+    if (suggestedEntries === null || !this.#asks) return []
+    const hasSuggestions = suggestedEntries.length > 0
+    if (hasSuggestions)
+      processTerminal().printLine(fitted(`Possible entry points:\n${formatSuggestions(suggestedEntries)}\n`))
+    const form = hasSuggestions ? 'a number, or HOST:PORT' : 'HOST:PORT'
+    while (true) {
+      const answer = (await this.#prompt(`Which address do your applications use? (${form}; Enter skips) `)).trim()
+      if (answer === '') return []
+      const address = entryIn(answer, suggestedEntries)
+      if (address !== null) return [address]
+      processTerminal().printLine('Specify a host and a port, such as db.internal:5432.')
+    }
+  }
+
+  /** Offers the entry points that the user has not been asked about. */
+  async #entryOffers({ clusters: [cluster], suggestedEntries }: Setup): Promise<string[]> {
+    if (cluster === undefined) return []
+    const suggestions = (this.#asks ? [] : (suggestedEntries ?? [])).map(
+      ({ address, program }) =>
+        `If applications write through ${program} at ${address}: ${entryAddCommand(cluster.name, address)}`,
+    )
+    return [...(await proxyOffers(this.#context, cluster.id)), ...suggestions]
   }
 
   /** Answers the console's prompts about this setup's hosts, as far as the flags decide them. */
@@ -229,6 +267,7 @@ class SetupRun {
     const text = paragraphs(
       formatChecklist(setup) || 'Nothing is attached yet.',
       formatProblems(setup),
+      (await this.#entryOffers(setup)).join('\n'),
       this.#passwordDirectory !== undefined && `The passwords for new logins are in ${this.#passwordDirectory}.`,
       remainder ?? (off.length > 0 && `To turn on the remaining features: ${again}`),
     )

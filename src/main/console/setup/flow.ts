@@ -9,6 +9,7 @@ import { checklistOf } from './checklist'
 import { connectAs, connectAsGiven, connectWithNewLogin } from './connect'
 import { connectInContainers, containerAdministrator } from './containers'
 import { createdLogins } from './created-logins'
+import { addEntries, asksForEntry, entriesOf, suggestEntries } from './entries'
 import { findCandidates } from './find'
 import { approveHosts, findingsOf, hostProblems, hostsToApprove, readApprovedHosts } from './host-access'
 import { checkLogins, GRANT_ROOT, withChecks } from './login-checks'
@@ -79,6 +80,8 @@ async function describe(step: Step): Promise<Result<Setup>> {
     checklist: withChecks(items, await checkLogins(step, clusterId ?? '', 0), unsavedLogin),
     hosts: asked,
     findings: findingsOf(step),
+    entries: entriesOf(step, clusterId),
+    suggestedEntries: asksForEntry(step) ? step.session.suggestedEntries : null,
     operated: operatedClusters(step).map(({ name }) => name),
     resetLogins,
     notes: [...resets, ...notesOf(step), ...skippedGrants.values()],
@@ -95,6 +98,7 @@ async function explore(step: Step): Promise<Result<Setup>> {
     session.problems.store = failuresOf(await linkStore(step, cluster))
     await readApprovedHosts(step)
     session.asked = await hostsToApprove(step)
+    if (session.asked.length === 0) session.suggestedEntries = await suggestEntries(step)
   }
   return describe(step)
 }
@@ -169,12 +173,14 @@ export async function readHosts(step: Step, { hosts }: Input<'setup.readHosts'>)
 
 export const plan = async (step: Step, { wishes }: Input<'setup.plan'>) => ok(await planOf(step, wishes))
 
-export async function apply(step: Step, { wishes, admin }: Input<'setup.apply'>): Promise<Result<Setup>> {
+export async function apply(step: Step, { wishes, admin, entries = [] }: Input<'setup.apply'>): Promise<Result<Setup>> {
   const { session } = step
   const cluster = attachmentOf(step)
   if (cluster === undefined || !['review', 'done'].includes(stageOf(step))) return OUT_OF_TURN
   const fromContainers = (await planOf(step, wishes)).containerAdministrator ? containerAdministrator(step) : null
-  session.problems.apply = await applyWishes(step, cluster, wishes, admin ?? fromContainers)
+  const failures = await applyWishes(step, cluster, wishes, admin ?? fromContainers)
+  // Their probes need the monitoring login, which may only just have been saved.
+  session.problems.apply = [...failures, ...(await addEntries(step, cluster, entries))]
   session.isApplied = true
   return describe(step)
 }

@@ -52,6 +52,10 @@ export class SetupModule implements Module {
         const items = await checklistOf(this.#modules, clusterId)
         return ok(await (await import('./login-checks')).withRecentChecks(this.#modules, clusterId, items))
       },
+      'setup.proxies': async ({ clusterId }) => {
+        await this.#modules.engines.loaded()
+        return ok((await import('./entries')).offersOfProxies(this.#modules, clusterId))
+      },
       'setup.start': (request, context) => run(this.#open(request, context), context, ({ start }, step) => start(step)),
       'setup.choose': (input, context) => run(input.setupId, context, ({ choose }, step) => choose(step, input)),
       'setup.logIn': (input, context) => run(input.setupId, context, ({ logIn }, step) => logIn(step, input)),
@@ -80,6 +84,7 @@ export class SetupModule implements Module {
       approvals: new Map(),
       presumed: new Set(),
       readings: [],
+      suggestedEntries: [],
       problems: { login: [], members: [], store: [], apply: [] },
       appliedOptions: new Set(),
       triedGrants: new Set(),

@@ -4,7 +4,7 @@ import type { AttachedProject } from '#contract/containers'
 import type { CallName, InputOf, OutputOf } from '#contract/define'
 import type { Target } from '#contract/engines'
 import type { ServiceProposal } from '#contract/hosts'
-import type { SetupChoice, SetupHost, SetupOptionId, SetupRequest } from '#contract/setup'
+import type { EntrySuggestion, SetupChoice, SetupHost, SetupOptionId, SetupRequest } from '#contract/setup'
 import type { Failure, Result, Translations } from '#core/base'
 import type { CallContext } from '#wire/handlers'
 import type { ClustersModule } from '../clusters/module'
@@ -85,6 +85,7 @@ export interface Session {
   /** The addresses of presumed members that the user has been asked about. */
   readonly presumed: Set<string>
   readings: readonly Reading[]
+  suggestedEntries: readonly EntrySuggestion[]
   /** Of the latest attempt at each. */
   readonly problems: Record<'login' | 'members' | 'store' | 'apply', readonly Failure[]>
   readonly appliedOptions: Set<SetupOptionId>

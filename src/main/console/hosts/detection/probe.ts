@@ -184,12 +184,13 @@ const hexOf = (address: string): string =>
   isIP(address) ? Buffer.from(ipaddr.process(address.replace(/%.*/, '')).toByteArray()).toString('hex') : address
 
 /** The kernel prints each 32-bit word of an address in the host's byte order, which is taken to be little-endian. */
-const listenersOf = ({ facts }: Probe) =>
+export const listenersOf = ({ facts }: Pick<Probe, 'facts'>) =>
   facts('listens').flatMap((line) => {
-    const [, hex, uid = '', socket = ''] = /^([0-9A-F]{8}|[0-9A-F]{32}):\w+ (\d+) (\d+)$/.exec(line) ?? []
-    return hex === undefined
-      ? []
-      : { address: hexOf(ipaddr.fromByteArray([...Buffer.from(hex, 'hex').swap32()]).toString()), uid, socket }
+    const [, hex, port = '', uid = '', socket = ''] =
+      /^([0-9A-F]{8}|[0-9A-F]{32}):([0-9A-F]{4}) (\d+) (\d+)$/.exec(line) ?? []
+    if (hex === undefined) return []
+    const ip = ipaddr.process(ipaddr.fromByteArray([...Buffer.from(hex, 'hex').swap32()]).toString()).toString()
+    return { ip, address: hexOf(ip), port: Number.parseInt(port, 16), uid, socket }
   })
 
 /** Without the launchers that look like the server which they have started. */

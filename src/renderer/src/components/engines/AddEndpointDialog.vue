@@ -11,7 +11,7 @@ import FormDialog from '../editing/FormDialog.vue'
 import FailureAdvice from './FailureAdvice.vue'
 
 const props = defineProps<{ clusterId: string }>()
-const emit = defineEmits<{ close: [] }>()
+const emit = defineEmits<{ close: []; added: [] }>()
 const client = useConsole()
 const text = ref('')
 const error = ref<string | null>(null)
@@ -28,7 +28,13 @@ function send(signal: AbortSignal) {
 </script>
 
 <template>
-  <FormDialog :title="tr`Add a member’s address`" :action="tr`Add`" :send="send" @close="emit('close')">
+  <FormDialog
+    :title="tr`Add a member’s address`"
+    :action="tr`Add`"
+    :send="send"
+    @done="emit('added')"
+    @close="emit('close')"
+  >
     <Field
       :label="tr`Address`"
       :hint="

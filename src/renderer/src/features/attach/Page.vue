@@ -199,7 +199,7 @@ async function submit(allowDown = false): Promise<void> {
   if (!done) return
   void useFiles(done.id)
   toasts.show(cluster ? tr`Credentials for ${done.name} saved` : tr`${done.name} is attached`)
-  if (route.name === 'attach') await firstIncident.open(done)
+  if (route.name === 'attach') await firstIncident.open(done, { attached: null })
   else if (route.name === 'credentials') await router.push({ name: 'topology', params: { clusterId: done.id } })
 }
 

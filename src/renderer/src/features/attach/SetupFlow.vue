@@ -5,12 +5,14 @@ import { useRouter } from 'vue-router'
 import { SETUP_OPTIONS, type ChecklistItem, type SetupRequest } from '#contract/setup'
 import { listed, textOf } from '#core/base'
 import FailureAdvice from '../../components/engines/FailureAdvice.vue'
+import ProxyOffers from '../../components/entries/ProxyOffers.vue'
 import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
 import SetupChecklist from '../../components/setup/SetupChecklist.vue'
 import { useEngines } from '../../composables'
 import { Button, Checkbox, Field, LoadingState, Notice, Panel, Segmented, TextInput } from '../../ui'
 import { labelIn, tr, translate } from '../../ui/i18n'
 import { SETUP_LOGIN_LABELS, SETUP_TICK_LABELS } from './labels'
+import SetupEntry from './SetupEntry.vue'
 import SetupFindings from './SetupFindings.vue'
 import SetupGrants from './SetupGrants.vue'
 import { useFirstIncident } from './useFirstIncident'
@@ -22,7 +24,8 @@ const router = useRouter()
 const engines = useEngines()
 const firstIncident = useFirstIncident()
 const flow = useSetup(props.request, props.ticked)
-const { setup, plan, wishes, admin, adminLogin, hostNames, busy, failure, isPlanned } = flow
+const { setup, plan, wishes, admin, adminLogin, hostNames, entry, entries, isEntryValid, busy, failure, isPlanned } =
+  flow
 const stage = computed(() => setup.value?.stage)
 const isRead = computed(() => stage.value === 'review' || stage.value === 'done')
 const cluster = computed(() => setup.value?.clusters[0])
@@ -52,6 +55,7 @@ const hasWork = computed(
   () =>
     Boolean(plan.value?.steps.length) ||
     Boolean(setup.value?.findings.length) ||
+    entries.value.length > 0 ||
     turnsOn('operations') ||
     turnsOn('canary'),
 )
@@ -74,7 +78,7 @@ const next = computed(() => {
           adminLogin.value || plan.value?.containerAdministrator
             ? tr`Approve and run the plan`
             : tr`Approve and finish`,
-        run: flow.apply,
+        run: isEntryValid.value ? flow.apply : null,
       }
     : { text: tr`Open ${current.name}`, run: () => firstIncident.open(current) }
 })
@@ -121,6 +125,8 @@ watch([setup, failure], () => heading.value?.focus(), { flush: 'post' })
         >
       </section>
       <Notice v-for="(note, at) of setup.notes" :key="at">{{ translate(note) }}</Notice>
+      <Notice v-if="setup.entries.length > 0">{{ tr`Entry points: ${translate(listed(setup.entries))}` }}</Notice>
+      <ProxyOffers v-if="cluster" :key="setup.entries.length" :cluster-id="cluster.id" />
 
       <Panel v-if="stage === 'choose'" :heading="tr`Which cluster?`">
         <div class="q-row">
@@ -178,6 +184,12 @@ watch([setup, failure], () => heading.value?.focus(), { flush: 'post' })
         </div>
       </Panel>
       <SetupFindings v-else-if="setup.findings.length > 0" :findings="setup.findings" />
+      <SetupEntry
+        v-if="isRead && setup.suggestedEntries"
+        v-model="entry"
+        :suggestions="setup.suggestedEntries"
+        :is-valid="isEntryValid"
+      />
       <Panel v-if="isRead && plan?.rootEnables" :heading="tr`Rights that amount to root`">
         <div class="q-stack tight">
           <Checkbox v-model="wishes.root" :disabled="busy" :label="tr`Grant what amounts to root`" />

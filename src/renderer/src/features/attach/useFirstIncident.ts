@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { shallowRef, watch } from 'vue'
-import { useRouter } from 'vue-router'
+import { useRouter, type LocationQueryRaw } from 'vue-router'
 import type { ClusterInfo } from '#contract/clusters'
 import { useConsole, useIncidents } from '../../composables'
 import { incidentRoute } from '../../composables/incidents/useIncidentText'
@@ -24,9 +24,9 @@ export const useFirstIncident = defineStore('firstIncident', () => {
   watch(find, (incident) => incident && router.push(incidentRoute(incident, awaited.value?.cluster.id)))
   watch(router.currentRoute, () => (awaited.value = null), { flush: 'sync' })
 
-  async function open(cluster: ClusterInfo): Promise<void> {
+  async function open(cluster: ClusterInfo, query: LocationQueryRaw = {}): Promise<void> {
     const view = await client.call('clusters.view', { clusterId: cluster.id })
-    await router.push({ name: 'topology', params: { clusterId: cluster.id } })
+    await router.push({ name: 'topology', params: { clusterId: cluster.id }, query })
     const isBroken = view.ok && view.value.derivation.need !== 'well'
     const begunByMs = isBroken ? view.value.derivation.atMs + FIRST_POLLS_MS : cluster.createdAtMs
     awaited.value = { cluster, begunByMs, untilMs: performance.now() + FOLLOW_WITHIN_MS }

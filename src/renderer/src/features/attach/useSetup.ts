@@ -1,8 +1,9 @@
 /** The state of one setup: what the console asks next, the user's answers, and the plan that follows from them. */
-import { computed, reactive, watch } from 'vue'
+import { computed, reactive, ref, watch } from 'vue'
 import { DEFAULT_LOGIN_PREFIX, LOGIN_PREFIX, SETUP_TIMEOUT_MS, type Setup, type SetupRequest } from '#contract/setup'
 import type { Result } from '#core/base'
 import { useConsole, useHosts, useRequest } from '../../composables'
+import { isEndpoint } from '../../composables/engines/endpoint'
 
 interface CallOptions {
   readonly signal: AbortSignal
@@ -29,6 +30,9 @@ export function useSetup(request: SetupRequest, ticked: string | undefined) {
   const admin = reactive({ user: '', password: '' })
   /** The SSH names that the user has entered in place of the suggestions. */
   const hostNames = reactive(new Map<string, string>())
+  const entry = ref('')
+  /** What the user has entered as an entry point, while that is asked. */
+  const entries = computed(() => (setup.value?.suggestedEntries && entry.value.trim() ? [entry.value.trim()] : []))
 
   /** Until the cluster is attached, only the monitoring login is created. */
   const asked = () => ({
@@ -62,6 +66,9 @@ export function useSetup(request: SetupRequest, ticked: string | undefined) {
     admin,
     adminLogin,
     hostNames,
+    entry,
+    entries,
+    isEntryValid: computed(() => entries.value.every(isEndpoint)),
     busy: step.busy,
     /** Nothing may be approved before its plan is shown. */
     isPlanned: computed(() => !planning.busy.value && !planning.failure.value && LOGIN_PREFIX.test(wishes.prefix)),
@@ -72,6 +79,6 @@ export function useSetup(request: SetupRequest, ticked: string | undefined) {
       step.run((options) => client.call('setup.logIn', existing ? { ...asked(), existing } : withAdmin(), options)),
     logInFromContainers: () =>
       step.run((options) => client.call('setup.logIn', { ...asked(), usePasswords: true }, options)),
-    apply: () => step.run((options) => client.call('setup.apply', withAdmin(), options)),
+    apply: () => step.run((options) => client.call('setup.apply', { ...withAdmin(), entries: entries.value }, options)),
   }
 }

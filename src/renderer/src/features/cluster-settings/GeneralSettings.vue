@@ -20,6 +20,7 @@ import { usePrometheusSources } from '../../composables/charts/prometheus-source
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import DeclaredNote from '../../components/config/DeclaredNote.vue'
 import AddEndpointDialog from '../../components/engines/AddEndpointDialog.vue'
+import ProxyOffers from '../../components/entries/ProxyOffers.vue'
 import { MODE_LABELS } from '../../composables/labels/operations'
 import { Button, Checkbox, ConfirmDialog, Field, Panel, TextInput } from '../../ui'
 import { findLabel, labelIn, tr, translate } from '../../ui/i18n'
@@ -92,6 +93,7 @@ const newName = ref('')
 const deleteHistory = ref(false)
 const busy = ref(false)
 const error = ref<string | null>(null)
+const addedAddresses = ref(0)
 const isManaged = computed(() => props.cluster.isManaged)
 /** These change the cluster's name or addresses, which the limits of other users rest on. */
 const CONSOLE_WIDE = ['rename', 'prometheus', 'credentials', 'address']
@@ -287,6 +289,7 @@ const setOpen = (open: boolean): void => {
 
 <template>
   <DeclaredNote v-if="cluster.isDeclared" />
+  <ProxyOffers v-if="addedAddresses > 0" :key="addedAddresses" :cluster-id="cluster.id" />
   <ClusterChecklist v-if="checklist?.length" :cluster="cluster" :items="checklist" :row-of="rowOf" @choose="choose" />
   <template v-for="[name, rows] of sections" :key="name">
     <Permissions v-if="name === 'cluster'" ref="permissionsPart" :cluster-id="cluster.id" />
@@ -363,7 +366,12 @@ const setOpen = (open: boolean): void => {
   <DependencyDialog v-if="activeDialog === 'depends'" :key="cluster.id" :cluster="cluster" @close="activeDialog = null"
     ><SetupOffer :cluster-id="cluster.id" :items="checklist" item="store"
   /></DependencyDialog>
-  <AddEndpointDialog v-if="activeDialog === 'address'" :cluster-id="cluster.id" @close="activeDialog = null" />
+  <AddEndpointDialog
+    v-if="activeDialog === 'address'"
+    :cluster-id="cluster.id"
+    @added="addedAddresses += 1"
+    @close="activeDialog = null"
+  />
   <ConfirmDialog
     v-if="destructiveAction"
     :open="true"

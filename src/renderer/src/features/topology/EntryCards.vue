@@ -8,7 +8,7 @@ import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import { labelIn, tr } from '../../ui/i18n'
 import { TOPOLOGY_ENTRY_LABELS } from './labels'
 import SideCard from './SideCard.vue'
-import { useMayEditEntries } from './useMayEditEntries'
+import { useMayEditEntries } from '../../components/entries/useMayEditEntries'
 
 const props = defineProps<{ clusterId: string; derivation: ClusterDerivation }>()
 const formatMessage = useOwnMessageFormatter(() => props.clusterId)

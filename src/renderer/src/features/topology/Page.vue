@@ -12,6 +12,8 @@ import {
   useKeys,
   useTime,
 } from '../../composables'
+import AddEntry from '../../components/entries/AddEntry.vue'
+import ProxyOffers from '../../components/entries/ProxyOffers.vue'
 import { useDrawing } from '../../composables/drawing/useDrawing'
 import { useManagedCluster } from '../../composables/managed/useManagedCluster'
 import { ContextMenu, EmptyState, FailureNotice, IconButton, LoadingState, Segmented, TextInput } from '../../ui'
@@ -19,7 +21,6 @@ import ClusterCanvas from '../../ui/drawing/ClusterCanvas.vue'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
 import { useElementSize } from '../../ui/drawing/element-size'
 import { tr } from '../../ui/i18n'
-import AddEntry from './AddEntry.vue'
 import Diagram from './Diagram.vue'
 import LinkDetail from './LinkDetail.vue'
 import { searchMembers } from './model'
@@ -172,6 +173,7 @@ useKeys(
           </span>
         </template>
       </div>
+      <ProxyOffers v-if="'attached' in route.query" :cluster-id="clusterId" band />
       <FailureNotice
         v-if="status === 'unavailable'"
         :words="failure && describeFailure(failure)"
