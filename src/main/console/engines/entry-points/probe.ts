@@ -1,11 +1,13 @@
 /** One probe of an entry point: a new connection, which reads who answers. It never throws. */
+import { performance } from 'node:perf_hooks'
 import { errorText, localize, mapText, redactMessage, type Text } from '#core/base'
-import type { EntryOutcome, EntryTarget } from '#core/observation'
+import { isEntryFault, type EntryOutcome, type EntryTarget } from '#core/observation'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { DriverError, fromSocketError, fromTunnelFailure } from '../connection/errors'
 import { MemberConnection } from '../connection/member-connection'
 import type { EntryProbe, PoolQueue } from '../connection/entry-probe'
 import type { ConnectionConfig } from '../engine'
+import { OVERLOAD_TIMEOUT_FACTOR } from '../polling/console-load'
 import { judgeAnswer, judgeFailure, type View } from './verdict'
 
 export const PROBE_LIMITS = {
@@ -31,10 +33,20 @@ export const unknownBecause = (why: Text): EntryOutcome => ({
   ...localize({ error: mapText(why, (each) => redactMessage(each)) }),
 })
 
-/** Resolves with null if it takes too long. */
-async function within<Value>(transport: MemberConnection, read: Promise<Value>): Promise<Value | null> {
+/**
+ * Resolves with null if it takes too long. A login needs many turns of the event loop, so the time in which that is
+ * busy does not count against the entry point, up to a limit.
+ */
+async function within<Value extends object>(transport: MemberConnection, read: Promise<Value>): Promise<Value | null> {
+  const [{ timeoutMs }, before] = [PROBE_LIMITS, performance.eventLoopUtilization()]
   try {
-    return await withTimeoutOr<Value | null>(read, PROBE_LIMITS.timeoutMs, null)
+    for (let leftMs: number = timeoutMs; leftMs >= 1;) {
+      const value = await withTimeoutOr<Value | null>(read, leftMs, null)
+      if (value) return value
+      const { idle, active } = performance.eventLoopUtilization(before)
+      leftMs = Math.min(timeoutMs - idle, OVERLOAD_TIMEOUT_FACTOR * timeoutMs - idle - active)
+    }
+    return null
   } finally {
     transport.close()
   }
@@ -70,18 +82,24 @@ export async function probeEntry(
   }
 }
 
-/** Returns the pools in which clients wait, the longest wait first. Null if they cannot be read. */
+/**
+ * Returns the pools in which clients wait, the longest wait first. Null if this login cannot read them. Undefined if
+ * the pooler has failed to respond, so that the next attempt may succeed.
+ */
 export async function readQueues(
   probe: EntryProbe,
   address: string,
   access: ConnectionConfig,
-): Promise<PoolQueue[] | null> {
+): Promise<PoolQueue[] | null | undefined> {
+  if (!probe.readPools) return null
   const transport = new MemberConnection(address, access)
-  const pools = await within(transport, probe.readPools?.(transport) ?? Promise.resolve(null)).catch(() => null)
-  return (
-    pools
+  try {
+    const pools = await within(transport, probe.readPools(transport))
+    return pools
       ?.filter(({ count }) => count > 0)
       .map((each) => ({ ...each, pool: each.pool.replace(/\p{C}/gu, ' ').slice(0, PROBE_LIMITS.nameCharactersMax) }))
-      .sort((one, other) => other.waitedMs - one.waitedMs) ?? null
-  )
+      .sort((one, other) => other.waitedMs - one.waitedMs)
+  } catch (error) {
+    return isEntryFault(failureOf(address, access, error).outcome.result) ? undefined : null
+  }
 }

@@ -3,6 +3,8 @@ import { isEntryFault, type EntryOutcome, type EntryReport } from '#core/observa
 
 /** A fault that comes back within this time only hits some connections, and then counts for as long. */
 export const RELAPSE_MS = 10_000
+/** A fault that no probe has escaped for this long hits all connections, whatever came before it. */
+const UNBROKEN_MS = 2 * RELAPSE_MS
 /** Each change of a report is recorded, so a latency is replaced only if it differs by both. */
 const LATENCY_STEP = { ms: 5, factor: 2 } as const
 
@@ -11,13 +13,18 @@ function steadyLatency(before: number | undefined, latencyMs: number): number {
   return high - low > LATENCY_STEP.ms && high > LATENCY_STEP.factor * low ? latencyMs : (before ?? latencyMs)
 }
 
+/** True if it does not show that a fault is over. The probe has a pool of its own, so it meets no other's queue. */
+const isInconclusive = ({ result, arePoolsRead }: EntryOutcome, before: EntryReport): boolean =>
+  result === 'unknown' ? isEntryFault(before.result) : result === 'right' && !!before.queue && !arePoolsRead
+
 export class EntryRecord {
   report: EntryReport
   faultAtMs = -Infinity
   #rightAtMs: number | undefined
   /** When the latest series of right probes began. */
   #rightSinceMs: number | undefined
-  #hasRelapsed = false
+  /** When a recent fault last came back after a right probe. */
+  #relapsedAtMs = -Infinity
 
   /** `rightAtMs`: when an earlier console last saw it work. */
   constructor({ name, address, to }: Pick<EntryReport, 'name' | 'address' | 'to'>, atMs: number, rightAtMs?: number) {
@@ -30,10 +37,11 @@ export class EntryRecord {
     const { name, address, to, ...before } = this.report
     const [isRight, isFault] = [outcome.result === 'right', isEntryFault(outcome.result)]
     const isRecent = atMs - this.faultAtMs < RELAPSE_MS
-    this.#hasRelapsed = isRecent && (this.#hasRelapsed || (isFault && this.#rightSinceMs !== undefined))
+    if (isRecent && isInconclusive(outcome, this.report)) return
+    if (isRecent && isFault && this.#rightSinceMs !== undefined) this.#relapsedAtMs = atMs
     this.#rightSinceMs = isRight ? (this.#rightSinceMs ?? atMs) : undefined
     if (isFault) this.faultAtMs = atMs
-    if (isRight && this.#hasRelapsed) return
+    if (isRight && isRecent && atMs - this.#relapsedAtMs < UNBROKEN_MS) return
     if (isRight) this.#rightAtMs = atMs
     const continues = isFault ? isEntryFault(before.result) : outcome.result === before.result
     this.report = {
