@@ -5,18 +5,21 @@
 import { textOf } from '../base'
 import { isEntryFault, type ClusterMoment, type EntryReport } from '../observation'
 import { ownWritesOf } from './client-writes'
+import { soleLeaderOf } from './groups'
 import { message } from './message-builders'
 import type { ClusterDerivation, HealthIssue, LocalizedMessage } from './types'
 
 export const ENTRY_FAILING = 'entry-failing'
 
-type Members = Pick<ClusterDerivation, 'topology'>
-
 /** Says what the last probe has found, without naming the entry point. */
-export function entryStateMessage(report: EntryReport, { topology }: Members): LocalizedMessage {
-  const { result, memberId, latencyMs = 0, queue } = report
-  const name = topology.nodes.find(({ id }) => id === memberId)?.name
+export function entryStateMessage(report: EntryReport, derived: ClusterDerivation): LocalizedMessage {
+  const { to, result, memberId, latencyMs = 0, queue } = report
+  const nameOf = (nodeId?: string | null): string | undefined =>
+    derived.topology.nodes.find(({ id }) => id === nodeId)?.name
+  const [name, leader] = [nameOf(memberId), nameOf(soleLeaderOf(derived))]
   if (queue) return message('entry.queue', queue)
+  if (result === 'wrong-member' && to === 'primary' && name && leader && name !== leader)
+    return message('entry.not-leader', { name, leader })
   if (result === 'right' || result === 'wrong-member' || result === 'read-only')
     return message(`entry.${result}${name === undefined ? '.unnamed' : ''}`, { name: name ?? '', latencyMs })
   return message(`entry.${result}`, { error: textOf(report, 'error') ?? '' })

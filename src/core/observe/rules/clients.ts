@@ -221,6 +221,8 @@ export const CLIENT_RULES = [
     notify: true,
     needs: 'engine',
     isAttachedOnly: true,
+    // Planned work is when a proxy is left behind, and the pending time already lets it follow.
+    isNeverSuppressed: true,
     isSpecific: true,
     needsNoEvidence: true,
     shows: [],
@@ -235,6 +237,7 @@ export const CLIENT_RULES = [
       'entry.right': t`It reaches {name} in {latencyMs}.`,
       'entry.right.unnamed': t`It reaches a member in {latencyMs}.`,
       'entry.wrong-member': t`It reaches {name}, which is the wrong member.`,
+      'entry.not-leader': t`It reaches {name}, but the leader is {leader}.`,
       'entry.wrong-member.unnamed': t`It reaches a server that is not the right member.`,
       'entry.read-only': t`It reaches {name} in a read-only session.`,
       'entry.read-only.unnamed': t`It reaches a read-only session.`,
