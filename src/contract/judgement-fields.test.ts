@@ -75,3 +75,13 @@ test('each member is listed with its own state', () => {
     'n1 is not replicating, n3 is catching up',
   ])
 })
+
+test('a failing entry point is the fault to repair', () => {
+  const open = { cause: { kind: 'entry-failing' }, writes: { state: 'stopped', sinceMs: 0 }, isFaultPresent: true }
+  expect(fieldsOf(open).at(-1)?.value.key).toBe('field.repair.fault')
+})
+
+test('an outage of minutes through an entry point is rounded', () => {
+  const writes = { state: 'resumed', downtime: null, through: { address: 'db:5432', aboutMs: 175_000 } }
+  expect(fieldsOf({ writes })[1]?.value.parameters).toEqual({ forMs: 180_000 })
+})

@@ -96,7 +96,7 @@ function throughContent(
 ): Content {
   const members = ofMembers && messageText(ofMembers, JUDGEMENT_MESSAGES)
   return {
-    value: message('field.duration.about', { forMs: aboutMs }),
+    value: message('field.duration.about', { forMs: roundedMs(aboutMs) }),
     detail: members
       ? message('field.writes.through.members', { address, members })
       : message('field.writes.through', { address }),
@@ -161,13 +161,16 @@ const joinedClauses = (first: LocalizedMessage, second: LocalizedMessage): Local
     second: messageText(second, JUDGEMENT_MESSAGES),
   })
 
+/** These causes stop writes on their way to the members. */
+const KINDS_BEFORE_MEMBERS = ['misdirected', 'entry-failing']
+
 function repairContent({ toRepair: pending, cause, writes, lostWrites, isFaultPresent, proofs }: Judgement): Content {
   const [first] = pending
   const isUnobserved = cause?.kind === 'not-observed' && writes.state === 'unknown'
   if (first === undefined && isUnobserved) return { value: message('field.unknown') }
   // A stop may lie with a member that nobody reports, and a wiped cluster may need a restore.
   const isWiped = lostWrites?.verdict === 'lost' && lostWrites.member === null && lostWrites.count === null
-  const isUnplacedStop = writes.state === 'stopped' && cause?.kind !== 'misdirected'
+  const isUnplacedStop = writes.state === 'stopped' && !KINDS_BEFORE_MEMBERS.includes(cause?.kind ?? '')
   if (first === undefined && (isUnplacedStop || isWiped)) return { value: message('field.unknown'), tone: 'none' }
   if (first === undefined) {
     const isProven = proofs?.toRepair.length !== 0

@@ -216,7 +216,7 @@ type Duration = Readonly<{ forMs: number; bound: '' | '≤' | '≥' }>
 
 /** The estimate, or the upper bound where clients may have waited much longer. Null if it is too short to matter. */
 function durationOf(record: Account, { writes }: Effects): Duration | null {
-  if (writes.through && writes.state === 'resumed') return { forMs: writes.through.aboutMs, bound: '' }
+  if (writes.through && writes.state === 'resumed') return { forMs: roundedMs(writes.through.aboutMs), bound: '' }
   if (writes.downtime === null || writes.isProvisional) return null
   const { atLeastMs, atMostMs } = writes.downtime
   // Without a known start and end, the field shows the lower bound alone.
@@ -253,7 +253,7 @@ function entryTitles({ head, facts, entryStops }: Account, { writes }: Effects):
   const { address } = (present ?? head.sentence).parameters
   if (!isSubject || address === undefined) return []
   const key = entryStops?.some((each) => each.address === address) ? 'title.entry.writes' : 'title.entry'
-  const forMs = writes.through?.aboutMs
+  const forMs = writes.through && roundedMs(writes.through.aboutMs)
   if (present) return [message(key, { address }), message('title.entry.unnamed')]
   return [
     ...(forMs === undefined ? [] : [message('title.entry.writes.lasted', { address, forMs })]),
