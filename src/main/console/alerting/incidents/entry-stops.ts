@@ -2,11 +2,18 @@
 import type { WriteImpact } from '#contract/judgement'
 import { isEntryFault } from '#core/observation'
 import { ENTRY_FAILING } from '#core/observe'
+import { isMisdirected } from '../../diagnosis/causes/symptoms'
 import type { Account, EntryStop } from './account'
 import type { TrackedIncident } from './correlation'
 import { INCIDENT_LIMITS } from './limits'
-import type { IncidentSnapshot } from './symptoms'
+import type { IncidentSnapshot, Symptom } from './symptoms'
 import { polledStopsOf, unresolvedStopOf } from './write-stops'
+
+/** True if `entry` is an entry point that leads to the member which rejects the writes of `clients`. */
+export const misdirects = (entry: Symptom, clients: Symptom): boolean =>
+  entry.cause === ENTRY_FAILING &&
+  isMisdirected(clients) &&
+  entry.sentence.parameters['name'] === clients.sentence.parameters['name']
 
 /** A failing entry point belongs to the incident that has its alert, or whose stop of writes explains it. */
 export function recordEntryStops({ record, symptoms }: TrackedIncident, { derivation }: IncidentSnapshot): void {

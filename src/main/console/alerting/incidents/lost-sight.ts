@@ -33,5 +33,8 @@ export function asSeenBy({ isOutOfSight, head }: IncidentRecord, snapshot: Incid
   // Clients that were left behind stop writes only in an incident of their own. They do not prolong a failover.
   if (head.cause === CLIENT_WRITES_FAILING || !derivation.issues.some(isMisdirected)) return { ...snapshot, derivation }
   const issues = derivation.issues.filter((each) => !isMisdirected(each))
-  return { ...snapshot, derivation: { ...derivation, writes: ownWritesOf(derivation), issues } }
+  const writes = issues.some(({ clientsFailSinceMs }) => clientsFailSinceMs)
+    ? derivation.writes
+    : ownWritesOf(derivation)
+  return { ...snapshot, derivation: { ...derivation, writes, issues } }
 }

@@ -9,6 +9,7 @@ import { ownWritesOf, isEngineRule, leaderOf, type TopologyNode } from '#core/ob
 import type { Situation } from '#console/operations/gate/situation'
 import { incumbentOver } from '#core/observe/rivals'
 import type { TrackedIncident } from '../correlation'
+import { misdirects } from '../entry-stops'
 import { isOutage } from '../write-stops'
 import { INCIDENT_LIMITS } from '../limits'
 import { asSeenBy } from '../lost-sight'
@@ -150,7 +151,9 @@ function membersOf(
     })
 }
 
-function explains(other: Symptom, { advice, alert, nodeIds }: Symptom): boolean {
+function explains(other: Symptom, symptom: Symptom): boolean {
+  if (misdirects(other, symptom)) return true
+  const { advice, alert, nodeIds } = symptom
   const isSameMember = other.nodeIds.some((id) => nodeIds.includes(id))
   if (other.family === 'certificate')
     return alert?.code === 'connections-rejected' && isSameMember && (other.measure?.value ?? Infinity) <= 0

@@ -4,6 +4,7 @@
  */
 import { isFiringUnsilenced, type AlertState } from '#contract/health'
 import type { TrackedIncident } from '../correlation'
+import { misdirects } from '../entry-stops'
 import { addUnique } from '../incident-record'
 import { INCIDENT_LIMITS } from '../limits'
 import { isCause, type Symptom } from '../symptoms'
@@ -21,6 +22,7 @@ const markOf = ({ alert }: Audible): string => `${alert.id} ${alert.severity}`
 function isNews(symptom: Audible, known: readonly Audible[], isAcknowledged: boolean): boolean {
   const { family, nodeIds, cause } = symptom
   if (isCritical(symptom) && (cause === 'two-primaries' || !known.some(isCritical))) return true
+  if (known.some((each) => misdirects(each, symptom) || misdirects(symptom, each))) return false
   const isOutage = (each: Audible): boolean => ['quorum-lost', 'no-leader'].includes(each.cause) || !!each.stopsWrites
   if (isOutage(symptom))
     return !known.some((each) => isOutage(each) && (!each.stopsSomeWrites || symptom.stopsSomeWrites))
