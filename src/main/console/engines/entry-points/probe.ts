@@ -1,5 +1,4 @@
 /** One probe of an entry point: a new connection, which reads who answers. It never throws. */
-import { performance } from 'node:perf_hooks'
 import { errorText, localize, mapText, redactMessage, type Text } from '#core/base'
 import { isEntryFault, type EntryOutcome, type EntryTarget } from '#core/observation'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
@@ -7,11 +6,12 @@ import { DriverError, fromSocketError, fromTunnelFailure } from '../connection/e
 import { MemberConnection } from '../connection/member-connection'
 import type { EntryProbe, PoolQueue } from '../connection/entry-probe'
 import type { ConnectionConfig } from '../engine'
-import { OVERLOAD_TIMEOUT_FACTOR } from '../polling/console-load'
+import type { ProbeOutcome } from './record'
 import { judgeAnswer, judgeFailure, type View } from './verdict'
 
 export const PROBE_LIMITS = {
   timeoutMs: 3_000,
+  turnMs: 100,
   /** Clients that wait in a pool for this long count as hung. */
   waitMs: 5_000,
   nameCharactersMax: 130,
@@ -28,23 +28,22 @@ export interface Probed {
   readonly isLoginRejected?: boolean
 }
 
-export const unknownBecause = (why: Text): EntryOutcome => ({
+export const unknownBecause = (why: Text): ProbeOutcome => ({
   result: 'unknown',
+  isUnanswered: true,
   ...localize({ error: mapText(why, (each) => redactMessage(each)) }),
 })
 
 /**
- * Resolves with null if it takes too long. A login needs many turns of the event loop, so the time in which that is
- * busy does not count against the entry point, up to a limit.
+ * Resolves with null if it takes too long. A login needs many turns of the event loop, so the time is counted in
+ * turns, which a busy console takes more slowly.
  */
 async function within<Value extends object>(transport: MemberConnection, read: Promise<Value>): Promise<Value | null> {
-  const [{ timeoutMs }, before] = [PROBE_LIMITS, performance.eventLoopUtilization()]
+  const { timeoutMs, turnMs } = PROBE_LIMITS
   try {
-    for (let leftMs: number = timeoutMs; leftMs >= 1;) {
-      const value = await withTimeoutOr<Value | null>(read, leftMs, null)
+    for (let waitedMs = 0; waitedMs < timeoutMs; waitedMs += turnMs) {
+      const value = await withTimeoutOr<Value | null>(read, turnMs, null)
       if (value) return value
-      const { idle, active } = performance.eventLoopUtilization(before)
-      leftMs = Math.min(timeoutMs - idle, OVERLOAD_TIMEOUT_FACTOR * timeoutMs - idle - active)
     }
     return null
   } finally {

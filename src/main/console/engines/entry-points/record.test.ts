@@ -2,12 +2,19 @@ import { expect, test } from 'vitest'
 import { EntryRecord } from './record'
 
 const ENTRY = { name: 'db', address: 'db:5432', to: 'primary' } as const
-const RESULTS = { '.': 'right', x: 'rejected', h: 'hangs', '?': 'unknown' }
+const OUTCOMES = {
+  '.': { result: 'right' },
+  x: { result: 'rejected' },
+  h: { result: 'hangs' },
+  '?': { result: 'unknown', isUnanswered: true },
+  /** Its login is rejected. */
+  '!': { result: 'unknown' },
+}
 
 /** Each character is a probe, a second after the one before. The first is at 1 s. */
 function reportAfter(probes: string, rightAtMs?: number) {
   const record = new EntryRecord(ENTRY, 0, rightAtMs)
-  for (const [at, probe] of probes.split('').entries()) record.add({ result: RESULTS[probe] }, 1_000 * (at + 1))
+  for (const [at, probe] of probes.split('').entries()) record.add(OUTCOMES[probe], 1_000 * (at + 1))
   return record.report
 }
 
@@ -33,7 +40,8 @@ test('a long outage ends with the first right probe, even if it began with a rel
 
 test('a probe that fails for its own reasons does not interrupt an outage, unless all do so for long', () => {
   expect(reportAfter('.xx??x')).toMatchObject({ result: 'rejected', sinceMs: 2_000 })
-  expect(reportAfter(`.x${'?'.repeat(10)}`)).toMatchObject({ result: 'unknown', rightAtMs: 1_000 })
+  expect(reportAfter(`.x${'?'.repeat(11)}`)).toEqual({ ...ENTRY, result: 'unknown', sinceMs: 13_000, rightAtMs: 1_000 })
+  expect(reportAfter('.x!')).toMatchObject({ result: 'unknown' })
 })
 
 test('a latency is replaced only by a very different one', () => {
@@ -48,8 +56,8 @@ test('a latency is replaced only by a very different one', () => {
 test('a queue is over once the pools show that, and not when they could not be read', () => {
   const record = new EntryRecord(ENTRY, 0)
   record.add({ result: 'hangs', arePoolsRead: true, queue: { pool: 'shop/app', count: 3 } }, 1_000)
-  record.add({ result: 'right', arePoolsRead: false }, 7_000)
+  record.add({ result: 'right', arePoolsRead: false }, 27_000)
   expect(record.report).toMatchObject({ result: 'hangs', sinceMs: 1_000 })
-  record.add({ result: 'right', arePoolsRead: true }, 8_000)
-  expect(record.report).toMatchObject({ result: 'right', sinceMs: 8_000 })
+  record.add({ result: 'right', arePoolsRead: true }, 28_000)
+  expect(record.report).toMatchObject({ result: 'right', sinceMs: 28_000 })
 })

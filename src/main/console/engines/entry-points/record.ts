@@ -13,9 +13,14 @@ function steadyLatency(before: number | undefined, latencyMs: number): number {
   return high - low > LATENCY_STEP.ms && high > LATENCY_STEP.factor * low ? latencyMs : (before ?? latencyMs)
 }
 
+export interface ProbeOutcome extends EntryOutcome {
+  /** The result is unknown because of the console's own side, and not by any word of the entry point. */
+  readonly isUnanswered?: true
+}
+
 /** True if it does not show that a fault is over. The probe has a pool of its own, so it meets no other's queue. */
-const isInconclusive = ({ result, arePoolsRead }: EntryOutcome, before: EntryReport): boolean =>
-  result === 'unknown' ? isEntryFault(before.result) : result === 'right' && !!before.queue && !arePoolsRead
+const isInconclusive = ({ result, arePoolsRead, isUnanswered }: ProbeOutcome, before: EntryReport): boolean =>
+  isUnanswered ? isEntryFault(before.result) : result === 'right' && !!before.queue && !arePoolsRead
 
 export class EntryRecord {
   report: EntryReport
@@ -25,6 +30,8 @@ export class EntryRecord {
   #rightSinceMs: number | undefined
   /** When a recent fault last came back after a right probe. */
   #relapsedAtMs = -Infinity
+  /** When the latest series of inconclusive probes began. A fault outlasts it for a while. */
+  #doubtSinceMs: number | undefined
 
   /** `rightAtMs`: when an earlier console last saw it work. */
   constructor({ name, address, to }: Pick<EntryReport, 'name' | 'address' | 'to'>, atMs: number, rightAtMs?: number) {
@@ -33,11 +40,13 @@ export class EntryRecord {
   }
 
   /** `atMs` is when the probe began, or when its queue did. */
-  add(outcome: EntryOutcome, atMs: number): void {
+  add(probed: ProbeOutcome, atMs: number): void {
+    this.#doubtSinceMs = isInconclusive(probed, this.report) ? (this.#doubtSinceMs ?? atMs) : undefined
+    if (atMs - (this.#doubtSinceMs ?? -Infinity) < RELAPSE_MS) return
+    const { isUnanswered: _isUnanswered, ...outcome } = probed
     const { name, address, to, ...before } = this.report
     const [isRight, isFault] = [outcome.result === 'right', isEntryFault(outcome.result)]
     const isRecent = atMs - this.faultAtMs < RELAPSE_MS
-    if (isRecent && isInconclusive(outcome, this.report)) return
     if (isRecent && isFault && this.#rightSinceMs !== undefined) this.#relapsedAtMs = atMs
     this.#rightSinceMs = isRight ? (this.#rightSinceMs ?? atMs) : undefined
     if (isFault) this.faultAtMs = atMs
