@@ -13,7 +13,7 @@ const MINUTES_MAX = 20
 const USAGE = `npm run estate -- [OPTION...]
 
   --seed N      the seed of the first event. Each further event has the next one. Default: a random seed
-  --events N    how many events. Default: 16, which is one of each kind
+  --events N    how many events. Default: 24, which is one of each kind
   --only KINDS  skip the seeds of other kinds, such as power-loss,freeze or harmful. See docs/internals/estate.md
   --minutes N   end the run by then. Default and maximum: ${MINUTES_MAX}
   --parallel N  how many estates run side by side. Default: 1`
@@ -48,7 +48,7 @@ function wholeNumber(name, fallback, min, max) {
 
 const options = {
   seed: wholeNumber('seed', randomInt(1_000_000), 0, 2 ** 31),
-  events: wholeNumber('events', 16, 1, 1_000),
+  events: wholeNumber('events', 24, 1, 1_000),
   only: given.only?.split(',') ?? [],
   parallel: wholeNumber('parallel', 1, 1, 16),
   endMs: Date.now() + 60_000 * wholeNumber('minutes', MINUTES_MAX, 1, MINUTES_MAX),

@@ -1,8 +1,10 @@
-/** A client that connects directly, follows the primary, and logs each attempt. Its log is the truth. */
+/** A client that writes to the primary, and logs each attempt. Its log is the truth. */
 import type { Database } from '../bed/database'
 import { Writer, type Store } from '../integration/engines/support/operations-writer'
 
 const PACE = { clients: 1, writeMs: 100, retryMs: 200, reconnectMs: Infinity }
+/** Behind a pooler, clients keep their connections only briefly. */
+const POOLED_PACE = { ...PACE, reconnectMs: 1_000 }
 
 /** A write, or a failure to connect. Times are Unix milliseconds. */
 export interface Attempt {
@@ -16,16 +18,20 @@ export interface Attempt {
 
 export class Application {
   readonly db: Database
+  readonly #proxyPort: number | undefined
   readonly #log: Attempt[] = []
   #writer: Writer | undefined
 
-  constructor(db: Database) {
+  /** Without `proxyPort`, which is on its own host, it connects directly and follows the primary. */
+  constructor(db: Database, proxyPort?: number) {
     this.db = db
+    this.#proxyPort = proxyPort
   }
 
   /** Resolves once it has written. */
   async start(): Promise<void> {
-    this.#writer = new Writer({ ...this.db.store(), connect: () => this.#connect() }, PACE)
+    const pace = this.#proxyPort === undefined ? PACE : POOLED_PACE
+    this.#writer = new Writer({ ...this.db.store(), connect: () => this.#connect() }, pace)
     await this.#writer.untilWriting()
   }
 
@@ -50,7 +56,7 @@ export class Application {
   }
 
   async #connect(): ReturnType<Store['connect']> {
-    const connection = await this.#logged({}, () => this.db.store().connect())
+    const connection = await this.#logged({}, () => this.db.store(this.#proxyPort).connect())
     const write = (key: string) => this.#logged({ key, member: connection.member }, () => connection.write(key))
     return { ...connection, write }
   }

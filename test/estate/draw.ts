@@ -1,5 +1,6 @@
 /** A seed decides one event. Consecutive seeds go through all kinds. */
 import { present, seededRandom } from '#core/base'
+import { POOL_MODES, type PoolMode } from './entry-point'
 import { CLUSTERS, type Cluster } from './estate'
 import { EVENTS, isHarmful, KINDS, type Kind } from './events'
 
@@ -18,6 +19,7 @@ export interface Draw {
   readonly momentMs: number
   /** When a console is restarted, after the event has begun. */
   readonly restartMs: number
+  readonly poolMode: PoolMode
 }
 
 function draw(seed: number): Draw {
@@ -32,6 +34,7 @@ function draw(seed: number): Draw {
     mode: 'needsConsole' in EVENTS[kind] ? 'watching' : pick(MODES),
     momentMs: random.integer(3_000, 13_000),
     restartMs: random.integer(2_000, 18_000),
+    poolMode: pick(POOL_MODES),
   }
 }
 

@@ -1,4 +1,4 @@
-/** Three hosts with Patroni, its etcd, and Redis with Sentinel; two applications; and a console with one receiver. */
+/** Three hosts with Patroni, its etcd, and Redis with Sentinel; an entry point; three applications; and a console with one receiver. */
 import { present } from '#core/base'
 import { deploy, estatePatroni, estateSentinel, MEMBERS, PATIENCE_MS, SENTINEL_PORT, type Bed } from '../bed'
 import { declareWithLogs, isHealthy } from '../bed/causes/prepare'
@@ -9,6 +9,7 @@ import { startPager } from '../bed/pages'
 import { Site } from '../bed/site'
 import { until } from '../integration/support/until'
 import { Application } from './application'
+import { EntryPoint, PROXY } from './entry-point'
 
 export const STORE = 'orders-etcd'
 export const CLUSTERS = ['orders', 'cache', STORE] as const
@@ -36,7 +37,11 @@ export class Estate {
   readonly bed: Bed
   readonly quorate: BedConsole
   readonly databases: Readonly<Record<Cluster, Database>>
+  readonly entryPoint: EntryPoint
+  /** Those that connect directly. */
   readonly applications: ReadonlyMap<Cluster, Application>
+  /** It writes to `orders` through the entry point. */
+  readonly proxied: Application
 
   private constructor(orders: Site, cache: Site, receiver: object) {
     const [declared, store] = declareWithLogs(orders)
@@ -46,8 +51,11 @@ export class Estate {
       ['orders', new Application(orders.db)],
       ['cache', new Application(cache.db)],
     ])
+    this.entryPoint = new EntryPoint(orders.db)
+    this.proxied = new Application(orders.db, PROXY.port)
     this.quorate = new BedConsole(this.bed, 'console', {
       clusters: [{ ...declared, name: 'orders', dependsOn: STORE }, { ...store, name: STORE }, declareCache(cache)],
+      entries: [{ cluster: 'orders', address: this.entryPoint.address }],
       receivers: [{ ...receiver, kind: 'slack' }],
       // Every host of the bed reports the load of the whole machine.
       rules: { 'host-cpu': { enabled: false } },
@@ -62,6 +70,7 @@ export class Estate {
       const cache = new Site(orders.bed, estateSentinel)
       const [receiver] = await Promise.all([startPager(orders.bed), estateSentinel.start(cache.db, () => [])])
       estate = new Estate(orders, cache, receiver)
+      await estate.entryPoint.start()
       await Promise.all([estate.quorate.start(), estate.startApplications()])
       await until('healthy clusters', PATIENCE_MS, isHealthy.bind(null, estate))
       return estate
@@ -71,16 +80,20 @@ export class Estate {
     }
   }
 
+  get #allApplications(): Application[] {
+    return [...this.applications.values(), this.proxied]
+  }
+
   async startApplications(): Promise<void> {
-    await Promise.all([...this.applications.values()].map((each) => each.start()))
+    await Promise.all(this.#allApplications.map((each) => each.start()))
   }
 
   async stopApplications(): Promise<void> {
-    await Promise.all([...this.applications.values()].map((each) => each.stop()))
+    await Promise.all(this.#allApplications.map((each) => each.stop()))
   }
 
   get isWriting(): boolean {
-    return [...this.applications.values()].every(({ isWriting }) => isWriting)
+    return this.#allApplications.every(({ isWriting }) => isWriting)
   }
 
   /** Returns the host of all leaders, or null if they are apart. */

@@ -1,8 +1,10 @@
 /** What can happen to an estate. Each event includes the end of its fault, but no repair. */
 import { setTimeout as delay } from 'node:timers/promises'
+import { present } from '#core/base'
 import { DATA, MEMBERS, type Heal, type Host } from '../bed'
 import { allow } from '../bed/nemesis/pace'
 import { cutOff, killOn, powerOff } from '../bed/outages'
+import { PROXY } from './entry-point'
 import { STORE, type Cluster, type Estate } from './estate'
 
 /** Longer than Patroni's lease and Sentinel's `down-after`, which are 30 s each. */
@@ -14,8 +16,10 @@ const AFTER_FAILOVER_MS = 8_000
 
 export interface Scene {
   readonly estate: Estate
+  /** The host of all leaders, when the event begins. */
+  readonly leader: Host
   readonly victim: Host
-  /** The two other hosts. */
+  /** The two hosts besides the victim, of which the first has no leader. */
   readonly others: readonly [Host, Host]
   /** Whose process fails, in an event of one process. */
   readonly cluster: Cluster
@@ -26,6 +30,7 @@ export type Culprit =
   | { readonly kind: 'host' | 'disk'; readonly hosts: readonly string[] }
   | { readonly kind: 'process'; readonly hosts: readonly string[]; readonly cluster: Cluster }
   | { readonly kind: 'store' }
+  | { readonly kind: 'entry-point' }
 
 export interface EstateEvent {
   /** Omitted if the event is harmless. */
@@ -81,6 +86,31 @@ async function fillDisk({ victim }: Scene): Promise<Heal> {
   }
 }
 
+async function switchOverWithQuorate({ quorate }: Estate): Promise<void> {
+  const { plan } = await quorate.succeed('plan', 'orders', 'switchover')
+  await quorate.succeed('apply', present(plan, 'it has succeeded').id, '--yes')
+}
+
+async function leaveProxyBehind({ estate, leader }: Scene): Promise<Heal> {
+  await estate.entryPoint.reloadProxy(leader)
+  await switchOverWithQuorate(estate)
+  return () => estate.entryPoint.reloadProxy()
+}
+
+/** The switchover is Patroni's own, so the console does not expect it. */
+async function leavePoolersBehind({ estate: { entryPoint }, leader, others: [follower] }: Scene): Promise<Heal> {
+  await entryPoint.reloadPoolers(leader)
+  await leader.run(`patronictl -c patroni.yml switchover --candidate ${follower.name} --force`)
+  return () => entryPoint.reloadPoolers()
+}
+
+/** Such a fault leaves no trace in the members' logs, so only a watching console can find it. */
+const ofEntryPoint = (fault: (scene: Scene) => Promise<Heal>): EstateEvent => ({
+  culprit: () => ({ kind: 'entry-point' }),
+  needsConsole: true,
+  happen: (scene) => lasting(PAST_TIMERS_MS, fault(scene)),
+})
+
 /** Harmless and harmful kinds alternate, so that a short run has both. */
 export const EVENTS = {
   'power-loss': {
@@ -98,7 +128,7 @@ export const EVENTS = {
   },
   'console-offline': {
     needsConsole: true,
-    happen: ({ estate: { bed } }) => lasting(PAST_TIMERS_MS, bed.drop('console', [...MEMBERS, 'switch'])),
+    happen: ({ estate: { bed } }) => lasting(PAST_TIMERS_MS, bed.drop('console', [...MEMBERS, PROXY.host, 'switch'])),
   },
   'cut-off': { culprit: theHost, happen: (scene) => pastFailover(scene.estate, cutOffUnevenly(scene)) },
   killed: {
@@ -172,6 +202,20 @@ export const EVENTS = {
       await estate.startApplications()
     },
   },
+  'proxy-dies': ofEntryPoint(({ estate }) => estate.entryPoint.killProxy()),
+  'no-backend': ofEntryPoint(({ estate }) => estate.entryPoint.blockChecks()),
+  'proxy-reload': {
+    needsConsole: true,
+    happen: ({ estate }) => estate.entryPoint.reloadProxy().then(() => delay(NOTICEABLE_MS)),
+  },
+  'proxy-stale': ofEntryPoint(leaveProxyBehind),
+  'pooler-stale': ofEntryPoint(leavePoolersBehind),
+  switchover: {
+    needsConsole: true,
+    happen: ({ estate }) => switchOverWithQuorate(estate).then(() => delay(NOTICEABLE_MS)),
+  },
+  'pool-full': ofEntryPoint(({ estate }) => estate.entryPoint.fillPool()),
+  'pooler-paused': ofEntryPoint(({ estate }) => estate.entryPoint.pausePoolers()),
 } satisfies Record<string, EstateEvent>
 
 export type Kind = keyof typeof EVENTS

@@ -3,15 +3,18 @@ import type { Mode } from './draw'
 import type { Cluster } from './estate'
 import type { Culprit } from './events'
 import { accountsOf, type Account, type Incident, type Received } from './received'
-import type { Experience } from './truth'
+import type { Experience, Outages } from './truth'
 
 const FIGURE_TOLERANCE = { share: 0.2, ms: 3_000 }
+const PAGE_DELAY_MS_MAX = 30_000
 
 export interface Facts extends Received {
   readonly mode: Mode
   /** Null if the event is harmless. */
   readonly culprit: Culprit | null
   readonly experiences: readonly Experience[]
+  /** Of the application that writes to `orders` through the entry point. */
+  readonly proxied: Outages & { readonly address: string }
   /** By host: its name and its address. */
   readonly names: Readonly<Record<string, readonly string[]>>
   /** After the steps were followed. */
@@ -22,6 +25,8 @@ export interface Failure {
   readonly point: number
   readonly reason: string
 }
+
+type Check = (facts: Facts) => Iterable<string>
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`
 const sum = (values: readonly number[]): number => values.reduce((total, each) => total + each, 0)
@@ -48,9 +53,11 @@ function* oneIncident(facts: Facts): Iterable<string> {
   for (const { severity, title } of lists.flat()) if (severity === 'critical') yield `a critical incident: ${title}`
   for (const [title = ''] of facts.pages.map(({ text }) => text.split('\n')))
     if (/\bcritical\b/i.test(title)) yield `a critical page: ${title}`
+  if (facts.pages.some(({ text }) => hasWord(text, facts.proxied.address))) yield 'a page names the entry point'
 }
 
 function namesCulprit({ title, subject, cluster }: Incident, culprit: Culprit, facts: Facts): boolean {
+  if (culprit.kind === 'entry-point') return cluster === 'orders' && hasWord(title, facts.proxied.address)
   if (culprit.kind === 'store')
     return (
       subject?.kind !== 'host' &&
@@ -105,6 +112,38 @@ function* sufferersAreNamed(facts: Facts): Iterable<string> {
   }
 }
 
+/** From the application's last acknowledged write to the first critical page that names the entry point. */
+function pageDelayMs({ pages, proxied: { address, stoppedAtMs } }: Facts): number | null {
+  const page = pages.find(({ text }) => /^.*\bcritical\b/i.test(text) && hasWord(text, address))
+  return page && stoppedAtMs !== null ? page.receivedAtMs - stoppedAtMs : null
+}
+
+function* entryPointIsPaged(facts: Facts): Iterable<string> {
+  if (facts.culprit?.kind !== 'entry-point') return
+  const delayMs = pageDelayMs(facts)
+  if (delayMs === null) yield 'no critical page names the entry point'
+  else if (delayMs > PAGE_DELAY_MS_MAX) yield `the entry point is paged after ${seconds(delayMs)}`
+}
+
+const figureOf = ({ aboutMs, downtime }: Account['writes']): number => aboutMs ?? downtime?.atMostMs ?? 0
+
+/** Without a figure of its own, the entry point is said to have had the members' outage. */
+const proxiedFigureMs = ({ incidents }: Facts): number =>
+  sum(accountsOf(incidents, 'orders').map(({ writes }) => writes.through?.aboutMs ?? figureOf(writes)))
+
+function* proxiedFigureIsTrue(facts: Facts): Iterable<string> {
+  const [figureMs, trueMs] = [proxiedFigureMs(facts), facts.proxied.outage.atMostMs]
+  if (facts.culprit && facts.mode === 'watching' && !isNear(figureMs, trueMs))
+    yield `the entry point was down for ${seconds(trueMs)}, not ${seconds(figureMs)}`
+}
+
+export function describeProxied(facts: Facts): string | undefined {
+  if (!facts.proxied.hasSuffered) return undefined
+  const delayMs = pageDelayMs(facts)
+  const figures = `down for ${seconds(facts.proxied.outage.atMostMs)}, told ${seconds(proxiedFigureMs(facts))}`
+  return `The entry point: ${figures}${delayMs === null ? '' : `, paged after ${seconds(delayMs)}`}.`
+}
+
 function* figuresAreTrue(facts: Facts): Iterable<string> {
   for (const { cluster, hasSuffered, outage } of facts.culprit ? facts.experiences : []) {
     const impacts = accountsOf(toldOf(facts, cluster), cluster).map(({ writes }) => writes)
@@ -119,7 +158,7 @@ function* figuresAreTrue(facts: Facts): Iterable<string> {
     const atMostMs = impacts.some((each) => each.isStartUnknown) ? Infinity : sum(bounds.map((each) => each.atMostMs))
     if (atLeastMs > outage.atMostMs || atMostMs < outage.atLeastMs)
       yield `${truth}, outside of ${seconds(atLeastMs)} to ${seconds(atMostMs)}`
-    const figureMs = sum(impacts.map(({ aboutMs, downtime }) => aboutMs ?? downtime?.atMostMs ?? 0))
+    const figureMs = sum(impacts.map(figureOf))
     if (facts.mode === 'watching' && !isNear(figureMs, outage.atMostMs)) yield `${truth}, not ${seconds(figureMs)}`
   }
 }
@@ -161,13 +200,29 @@ function* stepsLeadOut({ isWhole, incidents }: Facts): Iterable<string> {
     if (untilMs === null) yield `"${title}" stays open at the step ${nextStep?.code}`
 }
 
-export const POINTS = [
+const allOf =
+  (...checks: readonly Check[]): Check =>
+  (facts) =>
+    checks.flatMap((check) => [...check(facts)])
+
+/** Where the entry point is the culprit, the outage of `orders` is that of the application behind it. */
+const behindEntryPoint =
+  (check: Check): Check =>
+  (facts) => {
+    if (facts.culprit?.kind !== 'entry-point') return check(facts)
+    const experiences = facts.experiences.map((each) =>
+      each.cluster === 'orders' ? { ...each, ...facts.proxied } : each,
+    )
+    return check({ ...facts, experiences })
+  }
+
+export const POINTS: readonly Check[] = [
   oneIncident,
   titleNamesCulprit,
-  sufferersAreNamed,
-  figuresAreTrue,
+  allOf(sufferersAreNamed, entryPointIsPaged),
+  allOf(figuresAreTrue, proxiedFigureIsTrue),
   lossesAreAdmitted,
-  reportCountsOnce,
+  behindEntryPoint(reportCountsOnce),
   stepsLeadOut,
 ]
 

@@ -14,6 +14,7 @@ export interface Account {
     readonly isProvisional?: boolean
     readonly isStartUnknown?: boolean
     readonly aboutMs?: number
+    readonly through?: { readonly address: string; readonly aboutMs: number }
     readonly downtime: DurationBounds | null
   }
   readonly loss: {

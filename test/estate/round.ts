@@ -7,10 +7,10 @@ import { allow } from '../bed/nemesis/pace'
 import type { Draw } from './draw'
 import type { Estate } from './estate'
 import { EVENTS, type EstateEvent, type Scene } from './events'
-import { grade, type Facts } from './grade'
+import { describeProxied, grade, type Facts } from './grade'
 import { Operator } from './operator'
 import type { Verdict } from './score'
-import { experienceOf } from './truth'
+import { experienceOf, outagesOf } from './truth'
 
 export const RESULTS = 'test-results/estate'
 const OVERLOAD = /Polls are delayed|Quorate is overloaded/
@@ -18,8 +18,8 @@ const OVERLOAD = /Polls are delayed|Quorate is overloaded/
 function sceneOf(estate: Estate, leaders: string, { victim, cluster }: Draw): Scene {
   const leader = estate.bed.host(leaders)
   const [one, other] = estate.databases.orders.hosts.filter((host) => host !== leader) as [Host, Host]
-  if (victim === 'leaders') return { estate, cluster, victim: leader, others: [one, other] }
-  return { estate, cluster, victim: one, others: [other, leader] }
+  if (victim === 'leaders') return { estate, cluster, leader, victim: leader, others: [one, other] }
+  return { estate, cluster, leader, victim: one, others: [other, leader] }
 }
 
 /** Lets the event happen in the drawn mode of the console, which runs again afterwards. */
@@ -59,29 +59,38 @@ async function observe(scene: Scene, draw: Draw, fromMs: number): Promise<Verdic
   const { estate } = scene
   const event: EstateEvent = EVENTS[draw.kind]
   const operator = new Operator(estate, fromMs)
+  await estate.entryPoint.setPoolMode(draw.poolMode)
   await delay(draw.momentMs)
   const beganMs = Date.now()
   const diagnoses = await stage(scene, draw, operator)
   const endedMs = Date.now()
   await operator.followSteps()
+  const proxiedLog = estate.proxied.logSince(fromMs)
   const applications = await Promise.all(
     [...estate.applications].map(async ([cluster, application]) => {
       const log = application.logSince(fromMs)
-      return { cluster, log, lost: await application.countLost(log).catch(() => null) }
+      const allWrites = cluster === 'orders' ? [...log, ...proxiedLog] : log
+      return { cluster, log, lost: await application.countLost(allWrites).catch(() => null) }
     }),
   )
   const truth = {
     culprit: event.culprit?.(scene) ?? null,
     experiences: applications.map(({ cluster, log, lost }) => experienceOf(cluster, log, lost)),
+    proxied: { address: estate.entryPoint.address, ...outagesOf(proxiedLog) },
     names: Object.fromEntries(MEMBERS.map((host) => [host, estate.namesOf(host)])),
     isWhole: await estate.isWhole(),
   }
   const [incidents, report] = await Promise.all([operator.incidents(), operator.report()])
   const received = { pages: estate.pagesSince(fromMs), incidents, report, diagnoses }
-  const failures = grade({ ...draw, ...truth, ...received })
+  const facts = { ...draw, ...truth, ...received }
+  const failures = grade(facts)
   const summary = { ...draw, beganMs, endedMs, ...truth, steps: operator.journal, failures }
-  if (failures.length > 0) keep(estate, draw, { summary, applications, ...received })
-  return { failures, wasOverloaded: received.pages.some(({ text }) => OVERLOAD.test(text)) }
+  if (failures.length > 0) keep(estate, draw, { summary, applications, proxiedLog, ...received })
+  return {
+    failures,
+    note: describeProxied(facts),
+    wasOverloaded: received.pages.some(({ text }) => OVERLOAD.test(text)),
+  }
 }
 
 /** `leaders` is the host of all leaders. Rejects if the event could not be brought about or read. */

@@ -22,7 +22,17 @@ const SHUTDOWN_MS = 5_000
 /** Starting takes the most processor time, so estates start in turn. */
 const STAGGER_MS = 12_000
 /** A later fault could reopen the incident of these, which would add up the figures of both. */
-const REOPENABLE: readonly Kind[] = ['killed', 'upgrade', 'stays-down', 'store-majority', 'disk-full']
+const REOPENABLE: readonly Kind[] = [
+  'killed',
+  'upgrade',
+  'stays-down',
+  'store-majority',
+  'disk-full',
+  'proxy-dies',
+  'no-backend',
+  'pool-full',
+  'pooler-paused',
+]
 
 const { seed, events, only, parallel, endMs }: Options = JSON.parse(process.env['ESTATE'] ?? '{}')
 

@@ -5,6 +5,8 @@ import { POINTS, type Failure } from './grade'
 
 export interface Verdict {
   readonly failures: readonly Failure[]
+  /** What was measured, whether it passes or not. */
+  readonly note?: string | undefined
   /** The console paged that its own machine was too busy. That excuses nothing, but may explain a miss. */
   readonly wasOverloaded?: boolean
 }
@@ -21,14 +23,15 @@ const OF_ONE_PROCESS = ['killed', 'upgrade', 'stays-down']
 export const isMiss = ({ failures, error }: Outcome): boolean => failures.length > 0 || error !== undefined
 const pointsOf = ({ failures }: Outcome): number[] => [...new Set(failures.map(({ point }) => point))]
 
-function label({ seed, kind, victim, cluster, mode }: Draw): string {
+function label({ seed, kind, victim, cluster, mode, poolMode }: Draw): string {
   const what = OF_ONE_PROCESS.includes(kind) ? `${kind} of ${cluster}` : kind
-  return `seed ${seed}: ${what}, ${victim}' host, ${mode}`
+  return `seed ${seed}: ${what}, ${victim}' host, ${mode}, ${poolMode} pooling`
 }
 
 export const describeOutcome = (outcome: Outcome): string =>
   [
     `${isMiss(outcome) ? 'MISS' : 'ok  '} ${label(outcome.draw)} (${Math.round(outcome.durationMs / 1_000)} s)`,
+    ...(outcome.note === undefined ? [] : [`       ${outcome.note}`]),
     ...outcome.failures.map(({ point, reason }) => `       ${point}. ${reason}`),
     ...(outcome.wasOverloaded ? ['       The console was overloaded. Try a lower --parallel.'] : []),
     ...(outcome.error === undefined ? [] : [`       Not graded: ${outcome.error.split('\n')[0]}`]),
