@@ -37,6 +37,13 @@ test('a stop begins between two probes, unless the polls date it', () => {
   expect(aboutMs(createStop('no-leader', at(-20)))).toBe(28_000)
 })
 
+test('a stop that the probes find late begins with the stops of the members that lead up to it', () => {
+  const entryStops = [stop('a:1', 0, 40, 50)]
+  const vacant = (since: number, until: number) => createStop('no-leader', at(since), { untilMs: at(until) })
+  const stops = [vacant(2, 5), vacant(25, 32), vacant(33, 39)]
+  expect(worstEntryOf(recordOf({ entryStops, stops }), 0)?.aboutMs).toBe(25_000)
+})
+
 test('the figure is the sum of the worst entry point, unless the members were down for longer', () => {
   const record = recordOf({ entryStops: [stop('a:1', 0, 0, 15), stop('b:1', 0, 0, 10), stop('b:1', 20, 20, 30)] })
   expect(worstEntryOf(record, 19_000)).toEqual({ address: 'b:1', aboutMs: 20_000 })

@@ -31,13 +31,22 @@ export function recordEntryStops({ record, symptoms }: TrackedIncident, { deriva
   }
 }
 
+/** Returns the start of the members' own stops that lead up to it, if no probe has worked since. */
+function polledStartOf({ afterMs, sinceMs }: EntryStop, account: Account): number | undefined {
+  let startMs: number | undefined
+  for (const { why, sinceMs: fromMs, untilMs } of polledStopsOf(account).reverse()) {
+    const nextMs = startMs ?? sinceMs
+    if (why === 'failing' || fromMs === null || fromMs > nextMs || fromMs < afterMs - INCIDENT_LIMITS.newsMs) continue
+    if ((untilMs ?? Infinity) >= nextMs - INCIDENT_LIMITS.gapMs) startMs = fromMs
+  }
+  return startMs
+}
+
 /** A stop began between two probes. The polls may date it more closely. */
-function lengthOf({ afterMs, sinceMs, untilMs }: EntryStop, account: Account): number {
-  const earliestMs = Math.max(afterMs, sinceMs - INCIDENT_LIMITS.gapMs)
-  const polledMs = polledStopsOf(account)
-    .map((each) => (each.why === 'failing' ? Infinity : (each.sinceMs ?? Infinity)))
-    .find((each) => each >= earliestMs - INCIDENT_LIMITS.newsMs && each <= sinceMs)
-  return untilMs === null ? 0 : untilMs - (polledMs ?? (Math.min(earliestMs, sinceMs) + sinceMs) / 2)
+function lengthOf(stop: EntryStop, account: Account): number {
+  const { afterMs, sinceMs, untilMs } = stop
+  const earliestMs = Math.min(sinceMs, Math.max(afterMs, sinceMs - INCIDENT_LIMITS.gapMs))
+  return untilMs === null ? 0 : untilMs - (polledStartOf(stop, account) ?? (earliestMs + sinceMs) / 2)
 }
 
 /** Returns the entry point with the longest outage, unless the members' own is longer. */
