@@ -138,7 +138,7 @@ function* proxiedFigureIsTrue(facts: Facts): Iterable<string> {
 }
 
 export function describeProxied(facts: Facts): string | undefined {
-  if (!facts.proxied.hasSuffered) return undefined
+  if (!facts.culprit || !facts.proxied.hasSuffered) return undefined
   const delayMs = pageDelayMs(facts)
   const figures = `down for ${seconds(facts.proxied.outage.atMostMs)}, told ${seconds(proxiedFigureMs(facts))}`
   return `The entry point: ${figures}${delayMs === null ? '' : `, paged after ${seconds(delayMs)}`}.`
