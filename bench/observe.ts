@@ -7,6 +7,7 @@
  * - past: the longest pause while a past moment of `--partitions` is read, after `--warm-up` seconds.
  * - redis, etcd: `--real` real clusters beside Prometheus.
  * - postgres-clients, redis-clients: `--real` real clusters with six clients each, whose activity is recorded.
+ * - postgres-entries, redis-entries: the same clusters, with and without one entry point each.
  * - viewers: the CPU time of `quorate serve` with 20 viewers, for each of `--sizes`, polled every `--interval` seconds.
  * - server: the same at a larger size, for its missed polls, memory and incidents. It ends with a restart,
  *   unless `--no-restart` is given. `--kills` primaries die meanwhile, and their pages are timed.
@@ -19,7 +20,7 @@
 import { parseArgs } from 'node:util'
 import { say } from './commit/clients'
 import { asJson, judged, type Figure } from './fleet/stage'
-import { withClients } from './observe/clients'
+import { withClients, withEntryPoints } from './observe/clients'
 import { manyClusters } from './observe/clusters'
 import { largeCluster } from './observe/large-cluster'
 import { manyPartitions, pastMoment } from './observe/partitions'
@@ -94,6 +95,8 @@ const PARTS = new Map<string, () => unknown>([
   ['etcd', () => judged(() => besidePrometheus('etcd', Number(values.real ?? 10), optionsOr()))],
   ['postgres-clients', () => judged(() => withClients('postgres', Number(values.real ?? 8), optionsOr()))],
   ['redis-clients', () => judged(() => withClients('redis', Number(values.real ?? 20), optionsOr()))],
+  ['postgres-entries', () => judged(() => withEntryPoints('postgres', Number(values.real ?? 8), optionsOr()))],
+  ['redis-entries', () => judged(() => withEntryPoints('redis', Number(values.real ?? 20), optionsOr()))],
   [
     'viewers',
     () =>

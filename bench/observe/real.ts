@@ -36,7 +36,7 @@ async function redis(folder: string): Promise<RealCluster> {
   for (const [at, port] of ports.entries())
     startProgram('redis-server', [
       ...`--port ${port} --bind 127.0.0.1 --dbfilename ${port}.rdb --repl-diskless-sync-delay 0`.split(' '),
-      ...['--dir', folder, '--save', '3600 1'],
+      ...['--dir', folder, '--save', '3600 1', '--logfile', `${port}.log`],
       ...(at === 0 ? [] : ['--replicaof', '127.0.0.1', String(ports[0])]),
     ])
   const endpoints = ports.map((port) => `127.0.0.1:${port}`)

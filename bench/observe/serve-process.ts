@@ -97,23 +97,37 @@ export const openPageSocket = (port: number, token: string): WebSocket =>
     skipUTF8Validation: true,
   })
 
-/** A second start in the same folder is a restart. An interval of null is the build's default. */
+/**
+ * A second start in the same folder is a restart. An interval of null is the build's default. `entryPoints` has
+ * one for each address.
+ */
 export async function startServe(
   folder: string,
   addresses: readonly string[],
   intervalMs: number | null,
-  { build = CURRENT, role = 'viewer', isProfiled = false, measuresPauses = false, webhookUrl = '', login = {} } = {},
+  {
+    build = CURRENT,
+    role = 'viewer',
+    isProfiled = false,
+    measuresPauses = false,
+    webhookUrl = '',
+    login = {},
+    entryPoints = [] as readonly string[],
+  } = {},
 ) {
   const entry = isProfiled ? await bundleForProfile(build) : path.join(build.root, 'out/main/cli.js')
   const preloads = [...(isProfiled ? ['profiler'] : []), ...(measuresPauses ? ['pauses'] : [])]
   const [file, token] = [path.join(folder, 'quorate.yaml'), randomBytes(32).toString('hex')]
   const [port = 0] = await freePorts(1)
   writeFileSync(path.join(folder, 'token'), token, { mode: 0o600 })
+  const clusters = addresses.map((address, at) => ({ name: `${address.replace(/:.*/, '')} ${at}`, address, ...login }))
+  const entries = entryPoints.map((address, at) => ({ cluster: clusters[at]?.name, address }))
   const config = {
     ...(intervalMs !== null && { settings: { pollInterval: `${intervalMs}ms` } }),
     ...(webhookUrl !== '' && { receivers: [{ name: 'pager', kind: 'webhook', url: webhookUrl }] }),
     users: [{ name: 'bench', role, tokenFile: 'token' }],
-    clusters: addresses.map((address, at) => ({ name: `${address.replace(/:.*/, '')} ${at}`, address, ...login })),
+    clusters,
+    ...(entries.length > 0 && { entries }),
   }
   writeFileSync(file, `${JSON.stringify(config)}\n`)
   const flags = ['--config', file, '--data', path.join(folder, 'data'), '--port', String(port)]
