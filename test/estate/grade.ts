@@ -205,13 +205,14 @@ const allOf =
   (facts) =>
     checks.flatMap((check) => [...check(facts)])
 
-/** Where the entry point is the culprit, the outage of `orders` is that of the application behind it. */
+/** The outage of `orders` is that of the application that had the longer one. */
 const behindEntryPoint =
   (check: Check): Check =>
   (facts) => {
-    if (facts.culprit?.kind !== 'entry-point') return check(facts)
     const experiences = facts.experiences.map((each) =>
-      each.cluster === 'orders' ? { ...each, ...facts.proxied } : each,
+      each.cluster === 'orders' && facts.proxied.outage.atMostMs > each.outage.atMostMs
+        ? { ...each, ...facts.proxied }
+        : each,
     )
     return check({ ...facts, experiences })
   }

@@ -7,17 +7,19 @@ import { isEntryFault, type ClusterMoment, type EntryReport } from '../observati
 import { ownWritesOf } from './client-writes'
 import { soleLeaderOf } from './groups'
 import { message } from './message-builders'
+import { joinMessages } from './summary'
 import type { ClusterDerivation, HealthIssue, LocalizedMessage } from './types'
 
 export const ENTRY_FAILING = 'entry-failing'
 
 /** Says what the last probe has found, without naming the entry point. */
 export function entryStateMessage(report: EntryReport, derived: ClusterDerivation): LocalizedMessage {
-  const { to, result, memberId, latencyMs = 0, queue } = report
+  const { to, result, memberId, latencyMs = 0, queue, canary } = report
   const nameOf = (nodeId?: string | null): string | undefined =>
     derived.topology.nodes.find(({ id }) => id === nodeId)?.name
   const [name, leader] = [nameOf(memberId), nameOf(soleLeaderOf(derived))]
   if (queue) return message('entry.queue', queue)
+  if (canary === 'blocked' || canary === 'failed') return message(`entry.canary-${canary}`, { name: name ?? '' })
   if (result === 'wrong-member' && to === 'primary' && name && leader && name !== leader)
     return message('entry.not-leader', { name, leader })
   if (result === 'right' || result === 'wrong-member' || result === 'read-only')
@@ -46,11 +48,10 @@ function issueOf(report: EntryReport, derived: ClusterDerivation): HealthIssue {
 
 /** A pool that is full stops its own clients alone, and the probe has another. */
 function withUnreadPools(derived: ClusterDerivation, reports: readonly EntryReport[]): ClusterDerivation {
-  const { key, rest = [] } = derived.sentence
   const unread = reports.find(({ to, arePoolsRead }) => to === 'primary' && arePoolsRead === false)
-  if (!unread || key !== 'writes.go-on' || rest.every((each) => each.key !== 'clients.silent')) return derived
+  if (!unread || derived.sentence.key !== 'writes.silent') return derived
   const note = message('entry.pools-unread', { address: unread.address })
-  return { ...derived, sentence: { ...message('entry.own-writes'), rest: [...rest, note] } }
+  return { ...derived, sentence: joinMessages(derived.sentence, note) }
 }
 
 export function withEntryPoints(derived: ClusterDerivation, { observations }: ClusterMoment): ClusterDerivation {

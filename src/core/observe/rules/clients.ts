@@ -241,6 +241,8 @@ export const CLIENT_RULES = [
       'entry.wrong-member.unnamed': t`It reaches a server that is not the right member.`,
       'entry.read-only': t`It reaches {name} in a read-only session.`,
       'entry.read-only.unnamed': t`It reaches a read-only session.`,
+      'entry.canary-blocked': t`It reaches {name}, but a test write gets no answer.`,
+      'entry.canary-failed': t`It reaches {name}, but the canary’s login cannot write through it.`,
       'entry.rejected': t`New connections fail. {error}`,
       'entry.hangs': t`New connections get no answer.`,
       'entry.queue': t`{count} client is waiting in the pool {pool}. | {count} clients are waiting in the pool {pool}.`,

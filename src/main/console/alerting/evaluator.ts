@@ -9,6 +9,7 @@ import { diff } from '#core/base'
 import { unrecordedRestarts } from '#core/leadership'
 import type { EngineRuleCode } from '#core/observation'
 import {
+  ENTRY_FAILING,
   hostIssuesOf,
   isConfirmedByMember,
   isUntimed,
@@ -147,8 +148,11 @@ export class Evaluator {
       },
     })
     this.incidents = this.openIncidents()
-    this.incidents.watchAccounts(({ clusterId, cost: { leaderlessSinceMs } }) => {
-      if (leaderlessSinceMs !== null) ports.recorder.history?.writes.backdate(clusterId, leaderlessSinceMs)
+    this.incidents.watchAccounts(({ clusterId, cause, cost: { leaderlessSinceMs }, judgement: { writes } }) => {
+      const stored = ports.recorder.history?.writes
+      if (leaderlessSinceMs !== null) stored?.backdate(clusterId, leaderlessSinceMs)
+      else if (cause === ENTRY_FAILING && writes.state === 'stopped' && writes.sinceMs !== null)
+        stored?.backdate(clusterId, writes.sinceMs, 'partial')
     })
     ports.recorder.recorded.subscribe((event) => this.onEvent(event))
   }

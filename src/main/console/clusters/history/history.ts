@@ -149,8 +149,8 @@ export class History {
         clusterId,
         this.readOr(false, ({ writes }) => writes.observe(clusterId, atMs, state, gapMs)),
       ),
-    backdate: (clusterId: string, sinceMs: number): void =>
-      this.readOr(undefined, ({ writes }) => writes.backdate(clusterId, sinceMs)),
+    backdate: (clusterId: string, sinceMs: number, state?: WriteState): void =>
+      this.readOr(undefined, ({ writes }) => writes.backdate(clusterId, sinceMs, state)),
     gaps: (clusterId: string | null, range: Span): Span[] =>
       this.readOr([], ({ writes }) => writes.gaps(clusterId, range)),
     availability: (clusterId: string, boundaries: readonly number[]) => {

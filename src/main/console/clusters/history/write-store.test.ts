@@ -49,6 +49,13 @@ test('an outage counts from its start, and not while it is unobserved', () => {
   expect(read(0, 80)).toMatchObject({ upMs: 50_000, downMs: 20_000, unobservedMs: 10_000 })
 })
 
+test('a partial outage counts from its start too', () => {
+  observe('up', 0, 59)
+  observe('partial', 60, 80)
+  history.writes.backdate('c1', at(50), 'partial')
+  expect(read(0, 80)).toMatchObject({ upMs: 50_000, partialMs: 30_000, downMs: 0 })
+})
+
 test('no time counts twice after the clock was set back', () => {
   observe('up', 0, 100)
   observe('up', 40, 120)

@@ -41,14 +41,15 @@ export class WriteStore {
   }
 
   /** An outage is noticed only after a timeout. This counts it from its start, though never across a gap. */
-  backdate(clusterId: string, sinceMs: number): void {
+  backdate(clusterId: string, sinceMs: number, state: WriteState = 'down'): void {
     const spans = this.recent.get(clusterId) ?? []
     const atMs = Math.round(sinceMs)
     if ((spans.at(-1)?.toMs ?? Infinity) - atMs > BACKDATE_MS_MAX) return
-    const noticedAtMs = spans.find(({ toMs, state }) => toMs > atMs && state === 'down')?.fromMs ?? Infinity
+    const noticedAtMs =
+      spans.find((span) => span.toMs > atMs && [state, 'down'].includes(span.state))?.fromMs ?? Infinity
     const corrected = spans.flatMap((span) => {
       if (span.toMs <= atMs || span.fromMs >= noticedAtMs || span.state === 'excluded') return span
-      const down = { fromMs: Math.max(span.fromMs, atMs), toMs: span.toMs, state: 'down' as const }
+      const down = { fromMs: Math.max(span.fromMs, atMs), toMs: span.toMs, state }
       return span.fromMs < atMs ? [{ ...span, toMs: atMs }, down] : down
     })
     this.recent.set(clusterId, corrected)

@@ -90,7 +90,9 @@ export class EntryWatcher {
     const isBlind = viewOf().moment.observations.every(({ reachability }) => reachability !== 'ok')
     const isInDoubt = isEntryFault(outcome.result) && (isBlind || (outcome.result === 'hangs' && isImpaired()))
     if (isEntryFault(outcome.result)) this.#hurry()
-    this.#record.add(isInDoubt ? unknownBecause(t`Quorate’s own network may be at fault.`) : outcome, atMs - waitedMs)
+    // The pools are read last.
+    const sinceMs = waitedMs > 0 ? nowMs() - waitedMs : atMs
+    this.#record.add(isInDoubt ? unknownBecause(t`Quorate’s own network may be at fault.`) : outcome, sinceMs)
     if (this.report.result !== before) onChange()
   }
 
