@@ -12,12 +12,12 @@ import type { Request } from './request'
 
 const registrySchema = v.looseObject({ clusters: v.array(v.looseObject({ id: v.string() })) })
 
-/** Takes over the SSH commands and daemons that the user has approved, and the record of one attached cluster. */
+/** Takes over the approved SSH commands and daemons, and one attached cluster with the keys to its secrets. */
 function seed(directory: string, from: string, clusterId: string | null): void {
   for (const name of [
     'allowed-commands.json',
     'allowed-daemons.json',
-    ...(clusterId === null ? [] : [MARKER_FILE, LEGACY_RECORDS_FILE]),
+    ...(clusterId === null ? [] : [MARKER_FILE, LEGACY_RECORDS_FILE, 'secret-keys.json']),
   ])
     if (existsSync(path.join(from, name))) copyFileSync(path.join(from, name), path.join(directory, name))
   if (clusterId === null) return

@@ -7,6 +7,8 @@ import { entryText } from '#contract/logs'
 import { RECORDING_LIMITS } from '#contract/recordings'
 import { oneLine, present } from '#core/base'
 import type { NodeObservation } from '#core/observation'
+import { entryStateMessage } from '#core/observe'
+import { formatInEnglish } from '#console/engines/messages'
 import { publicIncident } from '../../public-json/records'
 import { readRelated } from '../../public-json/related-activity'
 import { publicClusterStatus } from '../../public-json/status'
@@ -99,7 +101,8 @@ export async function report(request: Request, calls: Calls, examined: Examined)
   const latest = (await readRelated(calls.attempt, activityOfPresent(clusterId, atMs))).filter(({ kind }) =>
     told.every((each) => each.kind !== kind),
   )
-  const { observations } = (await calls.call('clusters.view', { clusterId })).moment
+  const { moment, derivation } = await calls.call('clusters.view', { clusterId })
+  const [{ observations }, { entryPoints = [] }] = [moment, derivation]
   const hasQuotations = incidents.some(
     ({ incident, evidence }) => incident.untilMs === null && newMessages(evidence).length > 0,
   )
@@ -126,6 +129,10 @@ export async function report(request: Request, calls: Calls, examined: Examined)
       : [
           `No incident was found since ${localTime(sinceMs)}${unread.length > 0 ? ' in the sources that could be read' : ''}.`,
         ]),
+    ...notes(
+      'Entry points',
+      entryPoints.map((each) => `${each.address}: ${formatInEnglish(entryStateMessage(each, derivation))}`),
+    ),
     ...formatActivity(latest, 'Latest activity'),
     ...paragraph('Failed writes', quote(writes)),
     ...paragraph('Failed logins', quote(logins)),
@@ -144,6 +151,7 @@ export async function report(request: Request, calls: Calls, examined: Examined)
       ...publicIncident(incident, nameOf, evidence),
       activity: activity.get(incident.id) ?? [],
     })),
+    ...(entryPoints.length > 0 && { entryPoints }),
     activity: latest,
     failedLogins: logins.map(publicLine),
     failedWrites: writes.map(publicLine),
