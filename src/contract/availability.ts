@@ -32,7 +32,9 @@ const STRAY_PRIMARY = ['advice.stop-old-primary', 'advice.keep-named-primary', '
 export function writeStateOf(shown: Status & Pick<ClusterDerivation, 'ownWrites' | 'issues'>): WriteState {
   const { issues, ownWrites = shown.writes } = shown
   const status = { ...shown, writes: ownWrites }
-  if (issues.some(({ code, clientsFailSinceMs }) => code === ENTRY_FAILING && clientsFailSinceMs)) return 'partial'
+  // An entry point that has never worked only warns, and may be mistyped.
+  const entries = issues.filter(({ code, severity }) => code === ENTRY_FAILING && severity === 'critical')
+  if (entries.some(({ clientsFailSinceMs }) => clientsFailSinceMs)) return 'partial'
   if (ownWrites === 'accepted' && issues.some(({ advice }) => STRAY_PRIMARY.includes(advice))) return 'up'
   const condition = conditionOf(status)
   if (condition === 'down') return 'down'

@@ -27,14 +27,20 @@ export function entryStateMessage(report: EntryReport, derived: ClusterDerivatio
   return message(`entry.${result}`, { error: textOf(report, 'error') ?? '' })
 }
 
+const keyOf = ({ name }: EntryReport): string => `${ENTRY_FAILING}:${name}`
+
+/** Returns the keys of the issues that may still hold, although the state of the cluster or the probe hides them. */
+export const unprovenEntryKeys = ({ entryPoints = [] }: ClusterDerivation): string[] =>
+  entryPoints.filter(({ result }) => result !== 'right').map(keyOf)
+
 function issueOf(report: EntryReport, derived: ClusterDerivation): HealthIssue {
-  const { name, address, to, result, sinceMs, rightAtMs, queue } = report
+  const { address, to, result, sinceMs, rightAtMs, queue } = report
   const { key: stateKey, ...state } = entryStateMessage(report, derived)
   // Readers that reach the primary still get their answers.
   const stopsClients = to === 'primary' || result !== 'wrong-member'
   const topic = queue ? 'queue' : result
   return {
-    key: `${ENTRY_FAILING}:${name}`,
+    key: keyOf(report),
     code: ENTRY_FAILING,
     severity: stopsClients && rightAtMs !== undefined ? 'critical' : 'warning',
     clusterId: derived.clusterId,

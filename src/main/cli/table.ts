@@ -372,7 +372,7 @@ export function observationTable(
   if (derivation.issues.some(({ advice }) => advice === 'advice.map-address')) lines.push('', MAPPING_HINT.en)
   const leader = byName.find(({ nodeId }) => nodeId === soleLeaderOf(derivation))
   const address = offeredAddressOf(leader)
-  const entry = derivation.entryPoints?.find(({ to }) => to === 'primary')
+  const entry = derivation.entryPoints?.find(({ to, isRoute }) => to === 'primary' && !isRoute)
   if (entry) lines.push('', `Applications connect to ${entry.address}`)
   else if (leader && address !== undefined && address !== leader.name)
     lines.push('', `Applications reach ${leader.name} at ${address}`)

@@ -8,9 +8,10 @@ import { runHere } from '../support/command-here'
 import { derivationOf, startConsole, untilState, value } from '../support/console'
 import { temporaryFolder } from '../support/folders'
 import { freeAddress, haproxyInstalled, reapProxiesIn } from '../support/proxies'
+import { GaleraCluster, hasGalera } from './support/galera'
 import { grantsOf } from './support/grants'
 import { hasMariadb, MariadbCluster } from './support/mariadb'
-import { CLUSTER } from './support/operations'
+import { CLUSTER, OperatedConsole } from './support/operations'
 import { Writer } from './support/operations-writer'
 import { operatedPatroni } from './support/patroni-operated'
 import { PatroniCluster, patroniInstalled } from './support/patroni'
@@ -123,6 +124,17 @@ describe.skipIf(!installed('postgresql pgbouncer', program('postgres'), 'pgbounc
     await expect.poll(reports, PATIENT).toMatchObject([{ result: 'read-only', canary: 'refused' }])
   })
 
+  test.skipIf(!haproxyInstalled())('the first probe shows a round robin over all members', async () => {
+    const [{ servers }, address] = [cluster, await freeAddress()]
+    const backends = (['p1', 'p2'] as const).map((name) => ` server ${name} ${cluster.endpoint(name)}\n`).join('')
+    const settings = `listen db\n bind ${address}\n timeout connect 5s\n balance roundrobin\n${backends}`
+    servers.start('robin', ['haproxy', '-db', '-f', servers.file('robin.cfg', settings)])
+    const { add, reports } = await attached(cluster.target())
+    await add(address)
+    await expect.poll(reports, PATIENT).toMatchObject([{ memberId: expect.any(String) }])
+    expect(await reports()).toMatchObject([{ result: 'wrong-member' }])
+  })
+
   test('a rejected login is unknown, and an address that never worked only warns', async () => {
     const { add, reports, derivation } = await attached(cluster.target())
     await add(cluster.endpoint('p1'), '--user', 'nobody')
@@ -171,6 +183,14 @@ describe('a probe finds which member answers', () => {
     await expectToWriteThrough(cluster.target(), primary, replica)
   })
 
+  test.skipIf(!hasGalera())('in Galera, where any will do', async () => {
+    const cluster = await GaleraCluster.start()
+    onTestFinished(() => cluster.close())
+    const { add, reports } = await attached(cluster.target())
+    for (const n of [1, 2]) await add(cluster.endpoint(n))
+    await expect.poll(reports, PATIENT).toMatchObject([{ result: 'right' }, { result: 'right' }])
+  })
+
   test.skipIf(!hasMariadb())('on MariaDB', async () => {
     const cluster = await MariadbCluster.start()
     onTestFinished(() => cluster.close())
@@ -217,8 +237,21 @@ test.skipIf(!haproxyInstalled() || !patroniInstalled())('a switchover gives the 
       return { write: (key) => client.query('insert into keys values ($1)', [key]), close: () => client.end() }
     },
   })
-  const { pausedThrough } = await quorate.perform('switchover', '--to', second)
+  const { pausedThrough, startedAtMs, endedAtMs } = await quorate.perform('switchover', '--to', second)
   const { longestPauseMs } = await writer.finish()
   expect(pausedThrough.address).toBe(address)
-  expect(Math.abs(pausedThrough.aboutMs - longestPauseMs)).toBeLessThan(3_000)
+  // The writer's own reconnection is no part of the pause.
+  expect(pausedThrough.aboutMs).toBeGreaterThan(longestPauseMs - 3_000)
+  expect(pausedThrough.aboutMs).toBeLessThan(endedAtMs - startedAtMs)
 })
+
+test.skipIf(!installed('postgresql', program('postgres')))(
+  'diagnose probes an address of an attached cluster',
+  async () => {
+    const cluster = await PostgresCluster.start({ standbys: 1, isSynchronous: false })
+    onTestFinished(() => cluster.close())
+    const quorate = await OperatedConsole.start({ target: cluster.target() })
+    const { stdout } = await quorate.cli('diagnose', CLUSTER, '--through', cluster.endpoint('p1'), '--for', '1')
+    expect(JSON.parse(stdout)).toMatchObject({ entryPoints: [{ result: 'right' }] })
+  },
+)

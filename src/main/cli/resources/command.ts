@@ -98,7 +98,7 @@ function verbs(own?: Resource): Command[] {
     })
     return own ? command : command.argument('<kind>', KINDS, parseKind)
   }
-  const one = own ? `a ${own.kind}` : 'one'
+  const one = own ? `${/^[aeiou]/.test(own.kind) ? 'an' : 'a'} ${own.kind}` : 'one'
   const switches = [
     verb('disable', `disable ${one} without removing it`, switching(false)),
     verb('enable', `re-enable ${one}`, switching(true)),

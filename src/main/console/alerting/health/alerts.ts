@@ -54,7 +54,9 @@ export interface AlertStep {
   readonly quietMs?: number
   readonly issues: readonly HealthIssue[]
   /** Whether there is enough data to conclude that this alert's issue is gone. Missing data is not a recovery. */
-  readonly canEvaluate: (alert: Pick<AlertState, 'code' | 'nodeId' | 'peerId' | 'phase' | 'severity'>) => boolean
+  readonly canEvaluate: (
+    alert: Pick<AlertState, 'code' | 'issueKey' | 'nodeId' | 'peerId' | 'phase' | 'severity'>,
+  ) => boolean
   /** The cluster was stopped on purpose: open alerts resolve, and none is raised. */
   readonly paused: boolean
   /** Whether an issue results from a user action. Its alert stays pending meanwhile. */

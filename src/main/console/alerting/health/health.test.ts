@@ -452,3 +452,19 @@ test('clusters share thresholds only while their engine, preset and overrides ag
   health.rules.useSet('c2', 'wan')
   expect(['c1', 'c2', 'c3'].map((id) => health.thresholds(id).highLatencyMs)).toEqual([700, 500, 40])
 })
+
+test('the alert of an entry point resolves only once a probe succeeds', () => {
+  const here = world()
+  const health = here.start()
+  const { nodeId: _nodeId, ...issue } = { ...failed('n1'), key: 'entry-failing:db', code: 'entry-failing' }
+  watch(here, health, 25, [issue])
+  for (const [result, phases] of [
+    ['unchecked', ['firing']],
+    ['rejected', ['firing']],
+    ['right', []],
+  ] as const) {
+    const entryPoints = [{ name: 'db', address: 'db:1', to: 'primary', result, sinceMs: 0 }] as const
+    for (let i = 0; i < 10; i += 1) health.observe({ ...derivation((here.clock.nowMs += 1_000), []), entryPoints })
+    expect(health.open('c1').map(({ phase }) => phase)).toEqual(phases)
+  }
+})

@@ -17,6 +17,7 @@ import {
   type ClusterDerivation,
   type HealthIssue,
   type Thresholds,
+  unprovenEntryKeys,
 } from '#core/observe'
 import type { CommonErrorCode } from '#contract/define'
 import type { CallContext, Handlers } from '#wire/handlers'
@@ -215,7 +216,7 @@ export class Health {
         code === 'node-failed'
           ? starting.includes(nodeId ?? '')
           : starting.length > 0 && sharedRule(code)?.isExpectedAtStart === true,
-      canEvaluate: ({ code, nodeId, peerId, phase, severity }) => {
+      canEvaluate: ({ code, issueKey, nodeId, peerId, phase, severity }) => {
         // Warnings are withheld while the console's timing proves nothing, so their time pauses and does not restart.
         if (isImpaired && phase === 'pending' && severity !== 'critical' && code !== 'node-failed') return false
         // A member that is down reports no metric, which is not a return below the limit.
@@ -232,6 +233,8 @@ export class Health {
           topology.nodes.some(({ id, isUnobserved }) => isUnobserved && (id === nodeId || id === peerId))
         )
           return false
+        // Only a probe that succeeds shows that an entry point has recovered.
+        if (phase === 'firing' && unprovenEntryKeys(derivation).includes(issueKey)) return false
         // While nothing responds, not even a member's absence from the list means anything.
         if (phase === 'firing' && state === 'unknown' && !topology.nodes.some((each) => each.reachability === 'ok'))
           return false

@@ -61,7 +61,9 @@ function followWrites({ record, symptoms }: TrackedIncident, snapshot: IncidentS
     return
   }
   const failingSinceMs = issues.find(({ clientsFailSinceMs }) => clientsFailSinceMs)?.clientsFailSinceMs ?? atMs
-  const stop = known ?? createStop('failing', failingSinceMs, { isPartial: true })
+  // What an earlier stop covers counts once.
+  const sinceMs = Math.max(failingSinceMs, polledStopsOf(record).at(-1)?.untilMs ?? -Infinity)
+  const stop = known ?? createStop('failing', sinceMs, { isPartial: true })
   if (!known) record.stops = withStop(record.stops, stop)
   stop.isPartial &&= writes === 'partial'
   const forMs = atMs - (stop.sinceMs ?? atMs)

@@ -47,6 +47,7 @@ export class WriteStore {
     if ((spans.at(-1)?.toMs ?? Infinity) - atMs > BACKDATE_MS_MAX) return
     const noticedAtMs =
       spans.find((span) => span.toMs > atMs && [state, 'down'].includes(span.state))?.fromMs ?? Infinity
+    if (noticedAtMs === Infinity && state !== 'down') return
     const corrected = spans.flatMap((span) => {
       if (span.toMs <= atMs || span.fromMs >= noticedAtMs || span.state === 'excluded') return span
       const down = { fromMs: Math.max(span.fromMs, atMs), toMs: span.toMs, state }

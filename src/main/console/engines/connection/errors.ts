@@ -217,7 +217,7 @@ export function fromSocketError(endpoint: string, error: NodeJS.ErrnoException):
         'unreachable',
         'unknown',
         'tcp',
-        t`The connection to ${endpoint} failed: ${errorText(error)}.`,
+        t`The connection to ${endpoint} failed: ${mapText(errorText(error), (text) => text.replace(/\.$/, ''))}.`,
         t`Check that the member is running at that address and is reachable from this machine.`,
       )
   }

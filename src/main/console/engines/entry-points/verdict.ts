@@ -10,7 +10,7 @@ import type { Identity } from '../connection/entry-probe'
 export type View = Pick<ClusterView, 'moment' | 'derivation'>
 
 const takesWrites = ({ groups: [group] }: NodeObservation): boolean =>
-  group !== undefined && isLeaderRole(group) && group.writesRefused === undefined
+  group !== undefined && (isLeaderRole(group) || group.view !== undefined) && group.writesRefused === undefined
 
 /** Where there is no sole leader, as in Galera or with shards, any member that takes writes will do. */
 function mayBeWrittenTo(member: NodeObservation, { moment, derivation }: View): boolean {

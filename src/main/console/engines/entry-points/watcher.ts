@@ -4,13 +4,13 @@ import { isEntryFault, type CanaryResult, type EntryOutcome, type EntryReport } 
 import { ownWritesOf, soleLeaderOf } from '#core/observe'
 import type { EntryProbe } from '../connection/entry-probe'
 import type { ConnectionConfig } from '../engine'
-import { PROBE_LIMITS, probeEntry, readQueues, unknownBecause } from './probe'
+import { PROBE_LIMITS, probeEntry, readQueues, unknownBecause, type Probed } from './probe'
 import { EntryRecord, RELAPSE_MS } from './record'
 import type { StoredEntry } from './resource'
 import type { View } from './verdict'
 
 /** A tick may come a little early. */
-const EVERY_MS = { calm: 4_900, troubled: 900, denied: 60_000 } as const
+const EVERY_MS = { calm: 4_900, troubled: 900, denied: 60_000, pair: 60_000 } as const
 const RESULT_OF_WRITE = { confirmed: 'right', failed: 'right', refused: 'read-only', blocked: 'hangs' } as const
 
 export interface WatchedEntry extends StoredEntry {
@@ -39,6 +39,7 @@ export class EntryWatcher {
   #leaderId: string | null | undefined
   /** These times are monotonic. */
   #probedAtMs = -Infinity
+  #pairedAtMs = -Infinity
   #hurriesUntilMs = -Infinity
   #deniedAtMs = { login: -Infinity, pools: -Infinity, write: -Infinity }
 
@@ -104,10 +105,23 @@ export class EntryWatcher {
     return canary === null ? read : { ...read, canary, result: RESULT_OF_WRITE[canary] }
   }
 
+  /**
+   * Behind a round robin, the connections for the pools and the canary can make every probe reach the same member. Two
+   * probes in a row cannot both.
+   */
+  async #identify(probe: EntryProbe, access: ConnectionConfig): Promise<Probed> {
+    const once = (): Promise<Probed> => probeEntry(probe, this.entry, access, this.#ports.viewOf)
+    const [first, nowMs] = [await once(), performance.now()]
+    const isDue = nowMs < this.#hurriesUntilMs || nowMs - this.#pairedAtMs >= EVERY_MS.pair
+    if (first.outcome.result !== 'right' || this.entry.to === 'any' || !isDue) return first
+    this.#pairedAtMs = nowMs
+    return once()
+  }
+
   async #read(): Promise<{ readonly outcome: EntryOutcome; readonly waitedMs?: number }> {
     const { probe, access } = await this.#ports.open()
     try {
-      const { outcome, isPooled, isLoginRejected } = await probeEntry(probe, this.entry, access, this.#ports.viewOf)
+      const { outcome, isPooled, isLoginRejected } = await this.#identify(probe, access)
       if (isLoginRejected) this.#deniedAtMs.login = performance.now()
       this.#isPooled = isPooled ?? this.#isPooled
       if (!this.#isPooled || (outcome.result !== 'right' && outcome.result !== 'hangs')) return { outcome }

@@ -72,7 +72,7 @@ async function accept(on: string): Promise<void> {
 const routes = useClusterRoutes(() => props.cluster.id)
 const address = computed(() => {
   if (props.cluster.recording) return { text: undefined, note: '' }
-  const entry = derivation.value?.entryPoints?.find(({ to }) => to === 'primary')
+  const entry = derivation.value?.entryPoints?.find(({ to, isRoute }) => to === 'primary' && !isRoute)
   if (entry) return { text: entry.address, note: '' }
   const route = routes.value.find(({ to, group, serveAs }) => to === 'primary' && !group && !serveAs)
   if (route) return { text: route.listen, note: route.host ?? '' }

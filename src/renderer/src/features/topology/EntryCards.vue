@@ -10,7 +10,7 @@ import { TOPOLOGY_ENTRY_LABELS } from './labels'
 import SideCard from './SideCard.vue'
 import { useMayEditEntries } from '../../components/entries/useMayEditEntries'
 
-const props = defineProps<{ clusterId: string; derivation: ClusterDerivation }>()
+const props = defineProps<{ clusterId: string; derivation: ClusterDerivation; entries: readonly EntryReport[] }>()
 const formatMessage = useOwnMessageFormatter(() => props.clusterId)
 const mayEdit = useMayEditEntries(() => props.clusterId)
 const conditionOf = ({ result }: EntryReport): Condition =>
@@ -19,7 +19,7 @@ const conditionOf = ({ result }: EntryReport): Condition =>
 
 <template>
   <SideCard
-    v-for="entry of derivation.entryPoints"
+    v-for="entry of entries"
     :key="entry.name"
     :heading="labelIn(TOPOLOGY_ENTRY_LABELS, entry.to)"
     :data-entry="entry.name"

@@ -3,7 +3,8 @@
  * Surrounds the diagram with entry points, routes, open incidents, the store and the watchers. What is absent takes
  * no space.
  */
-import { computed, useTemplateRef } from 'vue'
+import { computed, useTemplateRef, type Ref } from 'vue'
+import { isEntryFault } from '#core/observation'
 import { useClusterMoment, useClusters, useDerivation, useTime } from '../../composables'
 import { isOpenAt } from '../../composables/incidents/model'
 import { rowIn } from '../../composables/incidents/rows'
@@ -44,7 +45,10 @@ const lockHolder = computed(() =>
     .map(props.nameOf)
     .join(', '),
 )
-const entries = computed(() => derivation.value?.entryPoints ?? [])
+/** A route has a card of its own, which does not show what a probe has found. */
+const entries = computed(
+  () => derivation.value?.entryPoints?.filter(({ isRoute, result }) => !isRoute || isEntryFault(result)) ?? [],
+)
 const columns = computed(() => {
   const hasWaysIn = entries.value.length + routes.value.length > 0
   const own =
@@ -76,18 +80,22 @@ const root = useTemplateRef<HTMLElement>('root')
 const pointers = usePointers(root, () =>
   culpritId.value === undefined ? [] : [{ from: '[data-incident] header', nodeId: culpritId.value }],
 )
-const arrows = usePointers(root, () =>
-  entries.value.flatMap(({ name, memberId: nodeId }) =>
-    nodeId === undefined ? [] : { from: `[data-entry="${CSS.escape(name)}"] .first`, nodeId },
-  ),
-)
+const arrowsWhere = (isFaulty: boolean): Ref<string[]> =>
+  usePointers(root, () =>
+    entries.value.flatMap(({ name, result, memberId: nodeId }) =>
+      nodeId === undefined || isEntryFault(result) !== isFaulty
+        ? []
+        : { from: `[data-entry="${CSS.escape(name)}"] .first`, nodeId },
+    ),
+  )
+const [arrows, faultyArrows] = [arrowsWhere(false), arrowsWhere(true)]
 </script>
 
 <template>
   <div ref="root" class="stage" :style="{ gap: `${PX.gap}px` }">
     <div v-if="columns.left" class="column" :style="{ width: `${columns.left}px` }">
       <RouteCards :routes="routes" />
-      <EntryCards v-if="derivation" :cluster-id="clusterId" :derivation="derivation" />
+      <EntryCards v-if="derivation" :cluster-id="clusterId" :derivation="derivation" :entries="entries" />
     </div>
     <slot :width="columns.middle" :routed-to="routedTo" />
     <div
@@ -98,7 +106,12 @@ const arrows = usePointers(root, () =>
       <OpenIncidents :cluster-id="clusterId" :rows="incidents" />
       <PlannedStops :cluster-id="clusterId" :nodes="stopped" />
       <RouteCards v-if="!columns.left" :routes="routes" />
-      <EntryCards v-if="!columns.left && derivation" :cluster-id="clusterId" :derivation="derivation" />
+      <EntryCards
+        v-if="!columns.left && derivation"
+        :cluster-id="clusterId"
+        :derivation="derivation"
+        :entries="entries"
+      />
       <StoreCard v-if="storeId" :key="storeId" :cluster-id="storeId" :lock-holder="lockHolder" />
       <SideCard
         v-if="watchers.length > 0"
@@ -107,13 +120,14 @@ const arrows = usePointers(root, () =>
         @select="$emit('select', $event)"
       />
     </div>
-    <svg v-if="pointers.length + arrows.length > 0" class="pointer" aria-hidden="true">
+    <svg v-if="pointers.length + arrows.length + faultyArrows.length > 0" class="pointer" aria-hidden="true">
       <marker id="pointer-end" overflow="visible"><circle r="2.5" /></marker>
       <marker id="arrow-end" overflow="visible" orient="auto" markerUnits="userSpaceOnUse">
-        <polygon points="0,0 -9,-4.5 -9,4.5" />
+        <polygon points="0,0 -9,-4.5 -9,4.5" fill="context-stroke" />
       </marker>
       <path v-for="path of pointers" :key="path" class="dotted" :d="path" marker-end="url(#pointer-end)" />
       <path v-for="path of arrows" :key="path" :d="path" marker-end="url(#arrow-end)" />
+      <path v-for="path of faultyArrows" :key="path" class="faulty" :d="path" marker-end="url(#arrow-end)" />
     </svg>
   </div>
 </template>
@@ -145,6 +159,10 @@ const arrows = usePointers(root, () =>
   fill: none;
   stroke: var(--text-2);
   stroke-width: 1.4;
+}
+.pointer .faulty {
+  stroke: var(--state-lost);
+  stroke-dasharray: 6 4;
 }
 .dotted {
   stroke-dasharray: 1 3;

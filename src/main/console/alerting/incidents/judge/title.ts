@@ -253,10 +253,10 @@ function entryTitles({ head, facts, entryStops }: Account, { writes }: Effects):
   const { address } = (present ?? head.sentence).parameters
   if (!isSubject || address === undefined) return []
   const key = entryStops?.some((each) => each.address === address) ? 'title.entry.writes' : 'title.entry'
-  const forMs = writes.through && roundedMs(writes.through.aboutMs)
+  const lasted = writes.through && { address: writes.through.address, forMs: roundedMs(writes.through.aboutMs) }
   if (present) return [message(key, { address }), message('title.entry.unnamed')]
   return [
-    ...(forMs === undefined ? [] : [message('title.entry.writes.lasted', { address, forMs })]),
+    ...(lasted ? [message('title.entry.writes.lasted', lasted)] : []),
     message('title.entry.over', { address }),
     message('title.entry.unnamed'),
   ]

@@ -34,6 +34,8 @@ export async function openCanary(
       transport.resetByteCount()
       const client = (connection ??= await connect())
       try {
+        // A standby would log the write as an error.
+        if (only && (await client.query(IF_IN_RECOVERY))?.length !== 0) throw new WrongServerError()
         const rows = await client.query(only ? writeOn(only.serverKey) : WRITE)
         if (only && rows?.length !== 1) throw new WrongServerError()
         return null
