@@ -4,7 +4,13 @@ import { replicationLagText } from '#contract/lag-text'
 import { IMPACT_NAMES_MAX } from '#contract/placement'
 import { english } from '#core/base'
 import { knownOr } from '#core/observation'
-import { conditionOf, replicationLagOf, type ClusterDerivation, type LocalizedMessage } from '#core/observe'
+import {
+  conditionOf,
+  entryStateMessage,
+  replicationLagOf,
+  type ClusterDerivation,
+  type LocalizedMessage,
+} from '#core/observe'
 import { IMPACT_OUTCOMES } from '#core/observe/loss'
 import { formatMessages } from '#console/engines/messages'
 import { publicReadiness } from '../../public-json/readiness'
@@ -41,7 +47,7 @@ const membersOf = ({ topology, lag }: ClusterDerivation): object[] =>
 const state = defineTool({
   name: 'describe_cluster',
   description:
-    'What is the state of one cluster, now or at a past time? Whether writes succeed, which member is the leader in which epoch, how many failures it tolerates, its members with role and lag, its problems and its incidents.',
+    'What is the state of one cluster, now or at a past time? Whether writes succeed, which member is the leader in which epoch, how many failures it tolerates, its members with role and lag, its entry points, its problems and its incidents.',
   input: v.strictObject({
     cluster: clusterField,
     at: v.optional(textField('How long ago (15m), or when (2030-01-31T13:00Z). Default: now.')),
@@ -68,6 +74,11 @@ const state = defineTool({
       problems: issues.map((each) => ({ severity: each.severity, text: words(each.sentence) })),
       incidents: (await incidentsBetween(reader, clusterId, derivation.atMs, atMs)).map(incidentRow),
       members: membersOf(derivation),
+      entryPoints: derivation.entryPoints?.map((each) => ({
+        address: each.address,
+        to: each.to,
+        state: words(entryStateMessage(each, derivation)),
+      })),
       ...(groups.length > 1 && {
         groupsTotal: totals?.total ?? groups.length,
         worstGroups: groups
