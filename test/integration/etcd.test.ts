@@ -49,7 +49,11 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
   test('every member tells its own word, with ids beyond 2^53 intact', async () => {
     const cluster = attach(etcd.endpoints)
     try {
-      const observations = await cluster.observeAll()
+      // A round trip that a pause of this process explains is withheld.
+      const observations = await until('a round of polls without such a pause', 30_000, async () => {
+        const round = await cluster.observeAll()
+        return !round.some(({ reachability, rttMs }) => reachability === 'ok' && isUnknown(rttMs)) && round
+      })
       expect(observations.map((each) => each.reachability)).toEqual(['ok', 'ok', 'ok'])
       expect(observations.map((each) => each.name).sort()).toEqual(['n1', 'n2', 'n3'])
       const listed = etcd.ctl(['member', 'list']).stdout
