@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { misdirects, recordEntryStops, worstEntryOf } from './entry-stops'
+import { judge } from './judge'
 import { recordOf, SINCE_MS } from './judge/records.fixture'
 import { createStop } from './write-stops'
 
@@ -56,4 +57,12 @@ test('an entry point explains the misdirected writes of the member that it reach
   expect(misdirects(entry, clients('advice.misdirected-writes', 'pg2'))).toBe(true)
   expect(misdirects(entry, clients('advice.misdirected-writes', 'pg3'))).toBe(false)
   expect(misdirects(entry, clients('advice.client-writes', 'pg2'))).toBe(false)
+})
+
+test('the end of an outage that began unseen is no figure for the whole', () => {
+  const seenLate = createStop('no-leader', at(28), { untilMs: at(30), afterMs: at(0), beforeMs: at(31) })
+  const throughUntil = (until: number) =>
+    judge(recordOf({ stops: [seenLate], entryStops: [stop('a:1', 0, 28, until)] })).writes.through
+  expect(throughUntil(38)).toBeUndefined()
+  expect(throughUntil(70)).toMatchObject({ address: 'a:1' })
 })

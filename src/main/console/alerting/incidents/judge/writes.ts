@@ -75,7 +75,8 @@ function writesOf(account: Account, chain: readonly CauseLink[]): WriteImpact {
   const aboutMs = estimateOf(account, downtime)
   const toleranceMs = Math.max(TOLERANCE.ms, TOLERANCE.share * aboutMs)
   const hasFigure = aboutMs > 0 && downtime && downtime.atMostMs - aboutMs <= toleranceMs
-  const through = worstEntryOf(account, aboutMs)
+  // Where only a bound is known, a shorter outage of an entry point is just the part that probes have seen.
+  const through = worstEntryOf(account, hasFigure ? aboutMs : (downtime?.atMostMs ?? 0))
   return {
     state,
     isPartial: others.length > 0 ? others.every(({ isPartial }) => isPartial) : stoppedGroups !== undefined,
