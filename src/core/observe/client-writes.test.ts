@@ -102,7 +102,10 @@ test.each([
   expect(besideEvidence(derivation.sentence, derivation.evidence?.sentence?.key).key).toBe(headline)
 })
 
-test.each([{ failure: FAILURE }, { coincidence: FAILURE }])('a console that lags still tells of %j', (clientWrites) => {
-  const { issues } = derive(momentOf([{ ...leader('n2'), clientWrites }, responding('n1')].map(asUntimed)), NOW)
-  expect(issues.filter(({ code }) => code.startsWith('client-'))).toMatchObject([{ severity: 'warning' }])
-})
+test.each([{ failure: FAILURE }, { coincidence: FAILURE }])(
+  '%j is still reported while polls are delayed',
+  (clientWrites) => {
+    const { issues } = derive(momentOf([{ ...leader('n2'), clientWrites }, responding('n1')].map(asUntimed)), NOW)
+    expect(issues.filter(({ code }) => code.startsWith('client-'))).toMatchObject([{ severity: 'warning' }])
+  },
+)

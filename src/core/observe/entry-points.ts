@@ -12,6 +12,9 @@ import type { ClusterDerivation, HealthIssue, LocalizedMessage } from './types'
 
 export const ENTRY_FAILING = 'entry-failing'
 
+export const probesEntries = (engine?: { readonly sharedRules?: readonly string[] | undefined } | null): boolean =>
+  engine?.sharedRules?.includes(ENTRY_FAILING) === true
+
 /** Says what the last probe has found, without naming the entry point. */
 export function entryStateMessage(report: EntryReport, derived: ClusterDerivation): LocalizedMessage {
   const { to, result, memberId, latencyMs = 0, queue, canary } = report

@@ -1,7 +1,7 @@
 /** The entry points in a setup. A suggested address is never contacted: it gets a login once the user has chosen it. */
 import type { EntrySuggestion, ProxyOffer } from '#contract/setup'
 import { fail, isKubernetesAddress, splitHostPort, t, type Failure } from '#core/base'
-import { ENTRY_FAILING } from '#core/observe'
+import { probesEntries } from '#core/observe'
 import type { Attachment } from '../engines/attach/attachment'
 import { networkOf } from '../engines/attach/cluster-identity'
 import { LISTENERS_SCRIPT, proxiesInProject, proxiesOnHost } from '../engines/attach/proxy-scan'
@@ -11,8 +11,6 @@ import { failuresOf, type Needs, type Reading, type Step } from './session'
 
 const SUGGESTIONS_MAX = 12
 
-const probesEntries = ({ engine }: Attachment): boolean => engine.sharedRules?.includes(ENTRY_FAILING) === true
-
 const allEntries = ({ platform }: Needs) => platform.resources.of(entryResource).all()
 
 /** Returns the addresses of the cluster's entry points. */
@@ -21,7 +19,7 @@ export const entriesOf = (needs: Needs, clusterId: string | null): string[] =>
 
 export function asksForEntry(step: Step): boolean {
   const cluster = step.engines.engines.attachment(step.session.clusterId ?? '')
-  return cluster !== undefined && probesEntries(cluster) && entriesOf(step, cluster.info.id).length === 0
+  return cluster !== undefined && probesEntries(cluster.engine) && entriesOf(step, cluster.info.id).length === 0
 }
 
 /** `readings` are those of one host. Its members' addresses show how it is reached. */
@@ -56,7 +54,7 @@ export async function suggestEntries(step: Step): Promise<EntrySuggestion[]> {
 
 /** Adds those that the cluster lacks, as entry points to its primary. */
 export async function addEntries(step: Step, cluster: Attachment, addresses: readonly string[]): Promise<Failure[]> {
-  if (addresses.length > 0 && !probesEntries(cluster))
+  if (addresses.length > 0 && !probesEntries(cluster.engine))
     return failuresOf(fail('invalid-input', t`Quorate does not probe the entry points of this engine.`))
   const clusterName = step.clusters.registry.get(cluster.info.id)?.name
   const results = []
@@ -73,7 +71,7 @@ export function offersOfProxies(needs: Needs, clusterId: string): ProxyOffer[] {
   const { engines } = needs.engines
   const cluster = engines.attachment(clusterId)
   // Applications do not connect to a manager's port, and containers and pods are reached by their own names.
-  if (cluster === undefined || !probesEntries(cluster) || cluster.engine.takesDbAuth) return []
+  if (cluster === undefined || !probesEntries(cluster.engine) || cluster.engine.takesDbAuth) return []
   const { target } = cluster.record
   if (target.compose || isKubernetesAddress(target.via)) return []
   const watched = ({ info: { id }, record, observed }: Attachment): Watched => ({

@@ -5,6 +5,7 @@ import type { ProxyOffer } from '#contract/setup'
 import { joined, splitHostPort, t } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import { isLeaderRole } from '#core/observe/group-state'
+import { serverKeyIn } from '../engines/connection/entry-probe'
 import type { Membership } from '../engines/polling/membership'
 
 /** Some servers report their uptime, in whole seconds. */
@@ -18,12 +19,10 @@ export interface Watched extends Pick<Membership, 'given' | 'answeredAt'> {
   readonly entries: readonly string[]
 }
 
-const keyOf = ({ serverKey, persistence }: NodeObservation): string | undefined => serverKey ?? persistence?.runId
-
 /** A key may be only a host name and a port, which the containers of two projects can share. */
 const isSameServer = (one: NodeObservation, other: NodeObservation): boolean =>
-  keyOf(one) !== undefined &&
-  keyOf(one) === keyOf(other) &&
+  serverKeyIn(one) !== undefined &&
+  serverKeyIn(one) === serverKeyIn(other) &&
   !(Math.abs((one.startedAtMs ?? NaN) - (other.startedAtMs ?? NaN)) > SAME_START_MS)
 
 /** Of several addresses that lead to one member, only one is polled. */

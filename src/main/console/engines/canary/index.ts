@@ -14,6 +14,7 @@ import type { AttachedCluster } from '..'
 import { defineCollection, type Collection } from '../../platform/resources'
 import { isLocked, readSecret, sealedFields, whyMissing, withSealed } from '../../platform/stored-secret/held'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
+import { serverKeyIn } from '../connection/entry-probe'
 import type { CanaryConnection, ConnectionConfig } from '../engine'
 import { connect, writeOnce } from './connection'
 import { writableLeader } from './leader'
@@ -162,7 +163,7 @@ export class Canaries {
     const [running, cluster] = [this.#running.get(clusterId), this.#ports.attached(clusterId)]
     if (!cluster || !running?.writer.isConfirmedBy(memberId)) return null
     const leader = writableLeader(this.#ports.viewOf(clusterId), cluster.observed.canaryGroupId)
-    const serverKey = leader?.nodeId === memberId ? (leader.serverKey ?? leader.persistence?.runId) : undefined
+    const serverKey = leader?.nodeId === memberId ? serverKeyIn(leader) : undefined
     const { openCanary } = await cluster.engine.driver()
     if (serverKey === undefined || openCanary === undefined) return null
     const open = async (): Promise<CanaryConnection> => {

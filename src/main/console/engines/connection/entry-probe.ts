@@ -1,5 +1,6 @@
 /** What a driver exports as `entryProbe`. Its engine then also lists the rule `entry-failing`. */
 import { t, TextError } from '#core/base'
+import type { NodeObservation } from '#core/observation'
 import type { ConnectionConfig } from '../engine'
 import type { MemberConnection } from './member-connection'
 
@@ -10,6 +11,10 @@ export interface Identity {
   readonly isReadOnly: boolean
   readonly isPooled?: boolean
 }
+
+/** Returns what a probe that reaches this member finds as its `serverKey`. */
+export const serverKeyIn = ({ serverKey, persistence }: NodeObservation): string | undefined =>
+  serverKey ?? persistence?.runId
 
 export interface PoolQueue {
   readonly pool: string

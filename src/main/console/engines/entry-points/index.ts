@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { SecretStore } from '#contract/ports'
 import { fail, ok, t, TextError } from '#core/base'
 import type { ClusterMoment, NodeObservation } from '#core/observation'
-import { ENTRY_FAILING } from '#core/observe'
+import { probesEntries } from '#core/observe'
 import { secretIn } from '#main/config/fields'
 import type { AttachedCluster } from '..'
 import type { Controller, Resources } from '../../platform/resources'
@@ -34,9 +34,6 @@ interface Ports extends Pick<EnginesPorts, 'nowMs' | 'tunnels'> {
 
 const UNSUPPORTED = t`Quorate does not probe the entry points of this engine.`
 
-const isProbed = (cluster: AttachedCluster | null): boolean =>
-  cluster?.engine.sharedRules?.includes(ENTRY_FAILING) === true
-
 export class EntryPoints {
   readonly participant = entryPointsParticipant((clusterId) => this.#byCluster.get(clusterId) ?? [])
   /** Returns Quorate's own routes. */
@@ -54,7 +51,7 @@ export class EntryPoints {
 
   /** Call it with each new view, and between them. */
   tick(lastViewOf: (clusterId: string) => View | null): void {
-    const routes = this.routes().filter(({ clusterId }) => isProbed(this.#ports.attached(clusterId)))
+    const routes = this.routes().filter(({ clusterId }) => probesEntries(this.#ports.attached(clusterId)?.engine))
     if (!isDeepStrictEqual(routes, this.#routes)) {
       this.#routes = routes.map((each) => this.#routes.find((known) => isDeepStrictEqual(known, each)) ?? each)
       this.#sync()
@@ -92,7 +89,9 @@ export class EntryPoints {
     const { value = '', file } = secretIn(spec, 'password') ?? {}
     const entry = await withSealed(secrets, settingsOf(spec, clusterId), value, file)
     const saved = resources.of(entryResource).put(entry, previous)
-    return saved.ok ? ok({ entry, ...(!isProbed(attached(clusterId)) && { notes: [UNSUPPORTED] }) }) : saved
+    return saved.ok
+      ? ok({ entry, ...(!probesEntries(attached(clusterId)?.engine) && { notes: [UNSUPPORTED] }) })
+      : saved
   }
 
   #sync(): void {

@@ -39,7 +39,7 @@ async function follow(watchers: readonly EntryWatcher[], context: ParticipantCon
 }
 
 export function entryPointsParticipant(watchersOf: (clusterId: string) => readonly EntryWatcher[]): Participant {
-  // A route is held, checked and timed by its own steps.
+  // Routes have steps of their own, which also measure the pause.
   const toPrimary = (clusterId: string): EntryWatcher[] =>
     watchersOf(clusterId).filter(({ entry }) => entry.to === 'primary' && !entry.route)
   return {

@@ -36,7 +36,7 @@ test('an unknown server is wrong, unless it may be a member that is out of sight
   expect(judgeAnswer('primary', stranger, viewOf(undefined, unreachable('n2'))).result).toBe('unknown')
 })
 
-test('servers with the same key are told apart by their access mode alone', () => {
+test('servers with the same key are distinguished only by their access mode', () => {
   const view = viewOf({ ...responding('n1'), serverKey: 'n2' })
   expect(judgeAnswer('primary', { serverKey: 'n2', isReadOnly: false }, view)).toEqual({ result: 'right' })
   expect(judgeAnswer('primary', { serverKey: 'n2', isReadOnly: true }, view)).toEqual({ result: 'read-only' })

@@ -5,7 +5,7 @@ import type { EntryOutcome, EntryTarget, NodeObservation } from '#core/observati
 import { soleLeaderOf } from '#core/observe'
 import { isLeaderRole, shareWrites } from '#core/observe/group-state'
 import type { ConnectionError } from '../connection/errors'
-import type { Identity } from '../connection/entry-probe'
+import { serverKeyIn, type Identity } from '../connection/entry-probe'
 
 export type View = Pick<ClusterView, 'moment' | 'derivation'>
 
@@ -21,7 +21,7 @@ function mayBeWrittenTo(member: NodeObservation, { moment, derivation }: View): 
 
 export function judgeAnswer(to: EntryTarget, { serverKey, isReadOnly }: Identity, view: View): EntryOutcome {
   const { observations } = view.moment
-  const [member, twin] = observations.filter((each) => (each.serverKey ?? each.persistence?.runId) === serverKey)
+  const [member, twin] = observations.filter((each) => serverKeyIn(each) === serverKey)
   // Servers that say the same of themselves differ only in their access mode.
   if (twin) return { result: to === 'primary' && isReadOnly ? 'read-only' : 'right' }
   if (member === undefined) {

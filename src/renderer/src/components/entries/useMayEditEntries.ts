@@ -1,5 +1,5 @@
 import { computed, type ComputedRef } from 'vue'
-import { ENTRY_FAILING } from '#core/observe'
+import { probesEntries } from '#core/observe'
 import { useAccess, useClusters, useEngines, useTime } from '../../composables'
 
 /** True if the cluster can have entry points, and this user may change them now. */
@@ -9,6 +9,6 @@ export function useMayEditEntries(clusterId: () => string): ComputedRef<boolean>
     const cluster = clusters.byId(clusterId())
     const isOwn = cluster !== null && cluster.site === undefined && !cluster.recording && time.isLive
     const engine = engines.value.find(({ id }) => id === cluster?.kind)
-    return isOwn && access.can('admin', cluster.id) && engine?.sharedRules?.includes(ENTRY_FAILING) === true
+    return isOwn && access.can('admin', cluster.id) && probesEntries(engine)
   })
 }
