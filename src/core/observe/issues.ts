@@ -357,6 +357,12 @@ const viewsText = (groupState: GroupState, { views }: Disagreement): string =>
 const isNotFollowing = ({ leaderTerm }: GroupState, member: MemberState | undefined): boolean =>
   member?.voter === true && member.answering && leaderTerm?.agreeing.has(member.id) === false
 
+/** True if some of the reports are much older than others, and so may be from before a change. */
+function spansChange({ byId }: GroupState, { views }: Disagreement): boolean {
+  const agesMs = views.flatMap(({ nodeIds }) => nodeIds.map((id) => byId.get(id)?.ageMs ?? 0))
+  return Math.max(...agesMs) - Math.min(...agesMs) > DEFAULT_THRESHOLDS.staleAfterMs / 2
+}
+
 function disagreementIssues({ groupState, state, disagreements }: IssueInput): HealthIssue[] {
   if (groupState.rule === 'primary') return []
   const issueOf = (
@@ -386,6 +392,7 @@ function disagreementIssues({ groupState, state, disagreements }: IssueInput): H
         sentence: message(`issue.members-disagree.${about}`, { views: viewsText(groupState, found) }),
         cause,
         advice,
+        ...(severity !== 'critical' && spansChange(groupState, found) && { pendingForMsMin: STALE_PENDING_MS }),
       },
     ]
   }

@@ -64,6 +64,15 @@ test('a member that wakes up in an old view does not agree', () => {
   })
 })
 
+test('the last report of a member that has since left waits for a newer one', () => {
+  const pendingOf = (ageMs: number) =>
+    seen({ ...member('n1', 3), atMs: NOW - ageMs, graceMs: 5_000 }, member('n2', 4, 2), member('n3', 4, 2)).issues.find(
+      ({ code }) => code === 'members-disagree',
+    )
+  expect(pendingOf(500)).not.toHaveProperty('pendingForMsMin')
+  expect(pendingOf(3_200)?.pendingForMsMin).toBeGreaterThan(10_000)
+})
+
 test('the quorum shrinks with the view, and members that left stay known', () => {
   const gone = ['n4', 'n5'].map((id) => unreachable(id, 'refused'))
   expect(seen(member('n1', 7), member('n2', 7), member('n3', 7), ...gone)).toMatchObject({
