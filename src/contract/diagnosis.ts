@@ -60,6 +60,8 @@ export const diagnosisSchema = v.object({
   savedLines: v.number(),
   /** Only while no cause is known: the members whose log says why they ended or did not start. */
   quotedNodeIds: v.exactOptional(v.array(v.string())),
+  /** The `metric` of each of the incident's changes that the clients' error, or their slow statement, names. */
+  namedChanges: v.exactOptional(v.array(v.string())),
 })
 export type Diagnosis = v.InferOutput<typeof diagnosisSchema>
 

@@ -76,6 +76,7 @@ export function combineJudgements(
     severity:
       (['critical', 'warning'] as const).find((each) => all.some(({ severity }) => severity === each)) ?? 'info',
     cause: explained.cause,
+    clues: explained.clues ?? [],
     lostWrites: lost.lostWrites,
     // Members of different clusters are often named after the same host.
     toRepair: accounts.flatMap(({ clusterName, judgement }) =>
@@ -99,9 +100,10 @@ export const restoreStoreStep = (clusterId: string): NextStep => ({
 
 /** Of one cluster's judgement, only the cause, its proofs and the next step can lie in another: its store. */
 export function visibleJudgement(judgement: Judgement, clusterId: string, sees: Sees): Judgement {
-  const { cause, nextStep, proofs } = judgement
+  const { cause, clues, nextStep, proofs } = judgement
   return {
     ...judgement,
+    ...(clues && { clues: clues.filter((each) => sees(each.clusterId)) }),
     cause: cause && sees(cause.clusterId) ? cause : null,
     ...(proofs && { proofs: mapClaims((claim) => proofs[claim].filter((each) => sees(each.clusterId))) }),
     nextStep: nextStep && !sees(nextStep.clusterId) ? restoreStoreStep(clusterId) : nextStep,

@@ -19,7 +19,7 @@ interface Command {
 const ON_HOST = ['save-writes', 'resume-process']
 
 /** The Health page opens with what these steps need. */
-const IN_ACTIVITY = ['writes-slow', 'client-errors-rose', 'client-writes-failing']
+const IN_ACTIVITY = ['writes-slow', 'writes-slower', 'undo-change', 'client-errors-rose', 'client-writes-failing']
 
 function commandFor(
   { code, action, member }: NextStep,
@@ -28,10 +28,15 @@ function commandFor(
   if (action.kind === 'acknowledge') return { name: 'incidents acknowledge', operands: [incidentId] }
   if (action.kind === 'wait') return action.runId ? { name: 'operations wait', operands: [action.runId] } : undefined
   if (action.kind === 'operation') {
-    const { member: memberId, to, group, slot, session, all, rebuild } = action.input
+    const { member: memberId, to, group, slot, session, all, rebuild, settings = [] } = action.input
     return {
       name: 'plan',
-      operands: [clusterName, action.verb, memberId === member?.nodeId ? member?.name : memberId],
+      operands: [
+        clusterName,
+        action.verb,
+        memberId === member?.nodeId ? member?.name : memberId,
+        ...settings.map(({ name, value }) => `${name}=${value}`),
+      ],
       options: { to, group, slot, session, all, rebuild },
     }
   }

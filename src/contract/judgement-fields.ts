@@ -188,15 +188,23 @@ function repairContent({ toRepair: pending, cause, writes, lostWrites, isFaultPr
 /** These causes say that a process ended or gave errors, but not why. */
 const UNEXPLAINED_KINDS = ['gone', 'exited', 'start-failed', 'client-writes-failing']
 /** By the kind of a cause: the links of the quotations that add to it. */
-const DETAILING_LINKS: Readonly<Record<string, readonly string[]>> = { crashed: ['start', 'end'], lag: ['replicas'] }
+const DETAILING_LINKS: Readonly<Record<string, readonly string[]>> = {
+  crashed: ['start', 'end'],
+  lag: ['replicas'],
+  'parameter-changed': ['clients'],
+  'schema-changed': ['clients'],
+  'access-changed': ['clients'],
+}
 const QUOTED_CHARACTERS_MAX = 240
+
+const isUnexplained = (cause: JudgedCause | null): boolean => cause === null || UNEXPLAINED_KINDS.includes(cause.kind)
 
 /** Returns the quotation that stands in for an unknown cause. Only one with a link to the symptom does. */
 export function causeQuotation(
   cause: JudgedCause | null,
   evidence: Evidence | null | undefined,
 ): CountedLine | undefined {
-  if (cause !== null && !UNEXPLAINED_KINDS.includes(cause.kind)) return undefined
+  if (!isUnexplained(cause)) return undefined
   const lines = newMessages(evidence)
   return QUOTATION_LINKS.map((link) => lines.find((each) => each.link === link)).find(Boolean)
 }
@@ -204,13 +212,18 @@ export function causeQuotation(
 const quoted = (line: CountedLine): LocalizedMessage =>
   message('field.cause.quotation', { text: truncate(entryText(line), QUOTED_CHARACTERS_MAX) })
 
-function causeContent(cause: JudgedCause | null, evidence: Evidence | null | undefined): Content {
+function causeContent({ cause, clues: [clue] = [] }: Judgement, evidence: Evidence | null | undefined): Content {
   const line = causeQuotation(cause, evidence)
   if (line?.link)
     return { value: quoted(line), detail: message(`field.cause.link.${line.link}`, { name: line.member }) }
   const links = DETAILING_LINKS[cause?.kind ?? '']
   const detail = links && newMessages(evidence).find(({ link }) => link && links.includes(link))
-  return { value: cause?.sentence ?? message('field.unknown'), ...(detail && { detail: quoted(detail) }) }
+  const value = cause?.sentence ?? message('field.unknown')
+  if (detail) return { value, detail: quoted(detail) }
+  return {
+    value,
+    ...(clue && isUnexplained(cause) && { detail: { ...message('field.cause.clue'), rest: [clue.sentence] } }),
+  }
 }
 
 /** Returns what an incident did to one cluster: its outage, its new leader if it has one, and its loss. */
@@ -222,9 +235,9 @@ export function accountFields({ judgement, failover }: Incident, nowMs: number):
 
 /** Always the same four, in the order in which they are shown. With `evidence`, the cause may quote a log. */
 export function incidentFields(judgement: Judgement, nowMs: number, evidence?: Evidence | null): IncidentField[] {
-  const { cause, writes, lostWrites } = judgement
+  const { writes, lostWrites } = judgement
   return [
-    { id: 'cause', label: message('field.cause'), ...causeContent(cause, evidence) },
+    { id: 'cause', label: message('field.cause'), ...causeContent(judgement, evidence) },
     {
       id: 'writes',
       label: message(writes.isPartial ? 'field.some-writes' : 'field.writes'),

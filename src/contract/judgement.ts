@@ -144,6 +144,8 @@ export interface Judgement {
   readonly title: LocalizedMessage
   /** Null if no evidence names one, or narrows it down. */
   readonly cause: JudgedCause | null
+  /** What else came with the symptom, and is not shown to explain it. Best first. */
+  readonly clues?: readonly JudgedCause[]
   readonly writes: WriteImpact
   /** Null if nothing put data at stake. */
   readonly lostWrites: JudgedLoss | null

@@ -1,6 +1,6 @@
 /** Ranks clusters by urgency, for the overview and for `quorate status`. Pure. */
 import type { AttentionLevel, LocalizedMessage } from '#core/observe'
-import { WRITES_SLOW } from '#core/observe/slow-writes'
+import { isSlowness } from '#core/observe/slow-writes'
 import { compareConditions, conditionOf, type Condition, type Status } from '#core/observe/condition'
 import { SECTIONS, type ClusterInfo, type Section } from './clusters'
 import { awaitsAcknowledgement, type AlertState } from './health'
@@ -60,9 +60,9 @@ export function withOpenRecords(status: Status, { alerts, incidents }: OpenRecor
 
 /** True if slow writes are all that is amiss. `own` is the status without the open records. */
 export function isOnlySlow(own: Status, open: OpenRecords<Incident>): boolean {
-  const alerts = open.alerts.filter(({ code, severity }) => code !== WRITES_SLOW && severity !== 'info')
+  const alerts = open.alerts.filter(({ code, severity }) => !isSlowness(code) && severity !== 'info')
   const incidents = open.incidents.filter(
-    ({ cause, alertIds }) => cause !== WRITES_SLOW || alerts.some(({ id }) => alertIds.includes(id)),
+    ({ cause, alertIds }) => !isSlowness(cause) || alerts.some(({ id }) => alertIds.includes(id)),
   )
   const withoutSlow: Status = own.isOnlySlow && own.state === 'quorate' ? { ...own, need: 'well' } : own
   return (

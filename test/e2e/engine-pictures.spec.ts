@@ -53,7 +53,9 @@ for (const { name, isInstalled, start } of KINDS) {
         ...(auth === null ? [] : ['--user', auth.user, '--password-file', file]),
       )
       await openCluster(page, name)
-      await expect(sentence(page)).toHaveText(/^Writes go on\..*can lose [1-9](?! more)/, { timeout: PATIENCE_MS })
+      await expect(sentence(page)).toHaveText(/^(Writes go on|Idle)\..*can lose [1-9](?! more)/, {
+        timeout: PATIENCE_MS,
+      })
       await picturesOf(page, `${name}-healthy`)
 
       await cluster.breakOne()

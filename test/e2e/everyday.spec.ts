@@ -12,7 +12,17 @@ import { startProxyReaper } from '../integration/support/proxy-reaper'
 import { expect, test } from './support'
 import { openClusterId, openPage, photograph, resize, textFaultsOf, WIDTHS } from './support/inspection'
 import { startSshHost, type SshHost } from './support/ssh-host'
-import { applyPlan, chooseLanguage, goTo, goToSection, openCluster, operate, search, sentence } from './support/story'
+import {
+  applyPlan,
+  chooseLanguage,
+  goTo,
+  goToSection,
+  openCluster,
+  operate,
+  search,
+  sentence,
+  WRITABLE,
+} from './support/story'
 
 const PATIENT = { timeout: 60_000 }
 const JUMP_HOST = 'deploy@db1'
@@ -54,7 +64,7 @@ async function attachAll(page: Page, host: SshHost, patroni: PatroniCluster, red
   await expect(primaryField(page)).toContainText(await redis.primary(), PATIENT)
 
   await attach('dcs', `etcd://${patroni.store.endpoints.join()}`)
-  await expect(sentence(page)).toContainText('Writes go on.', PATIENT)
+  await expect(sentence(page)).toHaveText(WRITABLE, PATIENT)
   await attach('shop', `patroni://${patroni.endpointOf('p2')}`, {
     'Database user': DATABASE_LOGIN.user,
     'Database password': DATABASE_LOGIN.password,

@@ -5,7 +5,7 @@ import { MockApiServer, nodeOf, podOf } from '#main/kubernetes/mock.fixture'
 import { installed, Servers } from '../integration/engines/support/servers'
 import { freePorts } from '../integration/support/ports'
 import { expect, screenshotPath, test } from './support'
-import { sentence } from './support/story'
+import { sentence, WRITABLE } from './support/story'
 
 test.skip(!installed('redis-server', 'redis-server'))
 
@@ -50,7 +50,7 @@ test('a context is attached after consent to its plug-in, and a cluster in its p
   await expect(page.getByText('cache-0 · node-1 · eu-1a')).toBeVisible()
   await page.screenshot({ path: screenshotPath('kubernetes-found') })
   await page.getByRole('button', { name: 'Attach Redis at db/cache' }).click()
-  await expect(sentence(page)).toContainText('Writes go on.')
+  await expect(sentence(page)).toHaveText(WRITABLE)
   await page.screenshot({ path: screenshotPath('kubernetes-pod') })
 
   await enterContext()
@@ -72,7 +72,7 @@ test('a cluster of CloudNativePG is three clicks from the first screen', async (
     await expect(page.getByText('pg-1 · node-pg-1')).toBeVisible()
     await page.screenshot({ path: screenshotPath('cloudnativepg-found') })
     await page.getByRole('button', { name: 'Attach PostgreSQL at db/pg' }).click()
-    await expect(sentence(page)).toContainText('Writes go on.')
+    await expect(sentence(page)).toHaveText(WRITABLE)
     await page.screenshot({ path: screenshotPath('cloudnativepg') })
   } finally {
     api.close()

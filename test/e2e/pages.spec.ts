@@ -17,7 +17,16 @@ import {
   WIDTHS,
 } from './support/inspection'
 import { killWithUnsentCommits, queueBehindLock, withLedger } from './support/ledger'
-import { chooseLanguage, goTo, leaderOf, openCluster, openIncident, sentence, startLocalCluster } from './support/story'
+import {
+  chooseLanguage,
+  goTo,
+  leaderOf,
+  openCluster,
+  openIncident,
+  sentence,
+  startLocalCluster,
+  WRITABLE,
+} from './support/story'
 
 const LONG_NAME = 'orders-eu-west-production'
 const CLUSTERS = { shop: ['--shards', '2'], carts: ['--protocol', 'multi-primary'], [LONG_NAME]: [] }
@@ -57,7 +66,7 @@ async function createClusters(quorate: Quorate): Promise<Scene> {
     await command(quorate, 'cluster', 'up', name, ...flags)
     await openCluster(page, name)
     await expect(page.getByRole('heading', { level: 1 })).toHaveText(name)
-    await expect(sentence(page)).toContainText('Writes go on')
+    await expect(sentence(page)).toHaveText(WRITABLE)
     ids.set(name, openClusterId(page))
   }
   const leader = await leaderOf(page)

@@ -12,7 +12,7 @@ import {
 } from '../integration/engines/support/redis-servers'
 import { expect, test } from './support'
 import { command } from './support/command'
-import { chooseLanguage, goTo, inBothThemes, openCluster, operate, sentence } from './support/story'
+import { chooseLanguage, goTo, inBothThemes, openCluster, operate, sentence, WRITABLE } from './support/story'
 
 const keyFile = (): string => path.join(process.env['XDG_DATA_HOME'] ?? '', 'quorate-key', 'secret.key')
 const loseKey = (): Promise<void> => rm(keyFile())
@@ -51,7 +51,7 @@ test(
       await inBothThemes(page, 'passwords')
       await press('Test and save')
       await openCluster(page, 'cache')
-      await expect(sentence(page)).toContainText('Writes go on')
+      await expect(sentence(page)).toHaveText(WRITABLE)
 
       const file = path.join(quorate.dataDirectory, 'password')
       writeFileSync(file, MONITOR.password, { mode: 0o600 })
@@ -72,7 +72,7 @@ test(
       await expect(page.getByRole('dialog')).toBeHidden()
       page = await quorate.restart()
       await openCluster(page, 'cache')
-      await expect(sentence(page)).toContainText('Writes go on')
+      await expect(sentence(page)).toHaveText(WRITABLE)
       expect(quorate.complaints).toEqual([])
     } finally {
       await redis.close()
@@ -140,7 +140,7 @@ test(
       await expect(page.getByRole('dialog')).toBeHidden()
       await chooseLanguage(page, 'en')
       await openCluster(page, 'cache')
-      await expect(sentence(page)).toContainText(/Writes go on.*(test write|canary)/i)
+      await expect(sentence(page)).toContainText(/^(Writes go on|Idle).*(test write|canary)/i)
       await expect(page.getByRole('button', { name: 'Enter passwords' })).toHaveCount(0)
       writeFileSync(file, 'another one')
       await command(quorate, 'unlock', '--new', '--passphrase-file', file)

@@ -10,7 +10,15 @@ import { command } from './support/command'
 import { sharedBrowser } from './support/fixtures'
 import { root } from './support/places'
 import { startSshHost } from './support/ssh-host'
-import { accessibilityOf, chooseLanguage, inBothThemes, openCluster, openIncident, sentence } from './support/story'
+import {
+  accessibilityOf,
+  chooseLanguage,
+  inBothThemes,
+  openCluster,
+  openIncident,
+  sentence,
+  WRITABLE,
+} from './support/story'
 
 const PATIENT = { timeout: 30_000 }
 const [CAUSE, LINE] = ['p1 could not start because of an invalid setting', 'contains errors']
@@ -37,7 +45,7 @@ test('an incident names its cause, and quotes it to operators only', { tag: '@va
         path.join(cluster.servers.directory, `${member}.log`),
       )
     await openCluster(page, 'ledger')
-    await expect(sentence(page)).toContainText('Writes go on', PATIENT)
+    await expect(sentence(page)).toHaveText(WRITABLE, PATIENT)
 
     const settings = path.join(await cluster.sql('p1', 'show data_directory'), 'postgresql.auto.conf')
     writeFileSync(settings, "work_mem = 'plenty'\n")

@@ -7,7 +7,7 @@ import { ADMIN_PASSWORD, redisInstalled } from '../integration/engines/support/r
 import { Servers } from '../integration/engines/support/servers'
 import { expect, test } from './support'
 import { command } from './support/command'
-import { inBothThemes, sentence } from './support/story'
+import { inBothThemes, sentence, WRITABLE } from './support/story'
 
 test('an administrator resets the logins whose passwords are lost', { tag: '@variant' }, async ({ quorate }) => {
   test.skip(!redisInstalled())
@@ -42,7 +42,7 @@ test('an administrator resets the logins whose passwords are lost', { tag: '@var
     await inBothThemes(page, 'setup-reset')
     await press('Approve and run the plan')
     await press('Open cache')
-    await expect(sentence(page)).toContainText('Writes go on')
+    await expect(sentence(page)).toHaveText(WRITABLE)
     expect(readFileSync(users, 'utf8')).toContain('+config|set')
   } finally {
     await servers.close()

@@ -6,7 +6,7 @@ import type { Page } from '@playwright/test'
 import { MONITOR, PatroniCluster, patroniInstalled } from '../integration/engines/support/patroni'
 import { PATIENCE_MS } from '../integration/engines/support/servers'
 import { expect, test } from './support'
-import { accessibilityOf, goTo, inBothThemes, openCluster, openIncident, sentence } from './support/story'
+import { accessibilityOf, goTo, inBothThemes, openCluster, openIncident, sentence, WRITABLE } from './support/story'
 import { CREATE_CANARY } from '../integration/engines/support/postgres'
 
 const PATIENT = { timeout: PATIENCE_MS }
@@ -47,7 +47,7 @@ test(
       await paste(page, `etcd://${cluster.store.endpoints.join()}`)
       await page.getByLabel('Name', { exact: true }).fill('dcs')
       await page.getByRole('button', { name: 'Attach', exact: true }).click()
-      await expect(sentence(page)).toContainText('Writes go on.')
+      await expect(sentence(page)).toHaveText(WRITABLE)
 
       await paste(page, `patroni://${cluster.endpointOf('p2')}`)
       await page.getByLabel('Database user').fill(MONITOR.user)
@@ -85,7 +85,7 @@ test(
 
       await cluster.servers.kill(leader)
       await expect(sentence(page)).toHaveText(
-        new RegExp(`^Writes go on\\. (?!${leader}).* A test write was confirmed`),
+        new RegExp(`^(Writes go on|Idle)\\. (?!${leader}).* A test write was confirmed`),
         PATIENT,
       )
       await expect(page.locator('header').getByText(cluster.databaseOf(await cluster.leader()))).toBeVisible()

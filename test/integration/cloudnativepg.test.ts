@@ -9,6 +9,7 @@ import { momentOf, startConsole, value } from './support/console'
 import { temporaryFolder } from './support/folders'
 
 const PATIENT = { timeout: 20_000, interval: 200 }
+const WRITABLE = /(Writes go on|Idle)\./
 
 async function start() {
   const [operator, data] = [await MockOperator.start(), temporaryFolder()]
@@ -20,7 +21,7 @@ async function start() {
   }
   const kubeconfig = operator.api.kubeconfig()
   const attach = (address = 'cnpg://test/db/pg') => said('cluster', 'attach', address, '--kubeconfig', kubeconfig)
-  const until = (text: string, ...argv: string[]) => expect.poll(() => said(...argv), PATIENT).toContain(text)
+  const until = (text: string | RegExp, ...argv: string[]) => expect.poll(() => said(...argv), PATIENT).toMatch(text)
   return { operator, client, kubeconfig, said, attach, until }
 }
 
@@ -47,7 +48,7 @@ test('a kubeconfig is enough to find, attach, export and check a cluster', async
   })
 
   expect(await attach('cnpg:///db/pg')).toContain('db/pg')
-  await until('Writes go on', 'observe', 'db/pg')
+  await until(WRITABLE, 'observe', 'db/pg')
   expect(await said('config', 'export')).toMatch(/address: "?cnpg:\/\/test\/db\/pg"? kubeconfig/)
   expect(await said('cluster', 'backups', 'db/pg')).toContain('nightly')
   expect(await said('readiness', 'db/pg')).toMatch(/kubectl patch .*pg_monitor/)
@@ -83,7 +84,7 @@ test('stuck and invalid Backups are named, and the schedule sets the expected ag
   put('backups', 'typo', 1, 'invalid backup definition')
   operator.api.forbidden = /scheduledbackups/
   await attach()
-  await until('Writes go on', 'observe', 'db/pg')
+  await until(WRITABLE, 'observe', 'db/pg')
   const withoutGrant = await said('cluster', 'backups', 'db/pg')
   expect(withoutGrant).toContain('The Backup hung has not finished')
   expect(withoutGrant).toContain('The Backup typo is invalid')
@@ -99,7 +100,7 @@ test('a switchover survives a refreshed status, but no changed spec and no pause
   const { operator, said, attach, until } = await start()
   await attach()
   await said('cluster', 'mode', 'db/pg', 'operate')
-  await until('Writes go on', 'observe', 'db/pg')
+  await until(WRITABLE, 'observe', 'db/pg')
   const plan = () => said('plan', 'db/pg', 'switchover', '--to', 'pg-2', '--json')
   const apply = async () => said('apply', (JSON.parse(await plan()) as { plan: { id: string } }).plan.id, '--yes')
   const beforePatch = (metadata: object) => () => {
@@ -125,12 +126,12 @@ test('a switchover survives a refreshed status, but no changed spec and no pause
 test('the operator’s switchover is no incident, and a deleted primary is one, with its cause', async () => {
   const { operator, said, attach, until } = await start()
   await attach()
-  await until('Writes go on', 'observe', 'db/pg')
+  await until(WRITABLE, 'observe', 'db/pg')
   operator.update({ phase: 'Switchover in progress', targetPrimary: 'pg-2' })
   operator.faults.set('pg-1', SHUTTING_DOWN)
   await until('stopped by CloudNativePG', 'observe', 'db/pg')
   operator.promote('pg-2')
-  await until('Writes go on', 'observe', 'db/pg')
+  await until(WRITABLE, 'observe', 'db/pg')
   operator.recover()
   await until('Healthy', 'observe', 'db/pg')
   expect(JSON.parse(await said('incidents', '--json'))).toMatchObject({ incidents: [] })

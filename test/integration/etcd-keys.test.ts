@@ -47,7 +47,7 @@ describe.skipIf(!etcdInstalled())('one member of etcd', () => {
     const alone = await observe(proxy)
     expect(alone).toContain('is a gRPC proxy, which hides the members')
     expect(alone).not.toContain('Writes have stopped')
-    expect(await observe(`${proxy},${endpoint}`)).toContain('Writes go on. n1 is the leader')
+    expect(await observe(`${proxy},${endpoint}`)).toMatch(/^(Writes go on|Idle)\. n1 is the leader/m)
   })
 
   test('without authentication a login is not needed', async () => {

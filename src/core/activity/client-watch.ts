@@ -39,6 +39,7 @@ const RUN_GAP_MS = 30_000
 const DOUBT = { forMs: 10_000, periods: 12 } as const
 /** Some engines update their counters of errors only after seconds. */
 const EARLY_PERIODS = 3
+const IDLE_PERIODS = 8
 const LIFETIME_WRITES_MIN = 100
 const TOLERATED_MAX = 128
 /** After this long, an idle member is no news, and a time of day is ambiguous. */
@@ -176,6 +177,10 @@ export class ClientWatch {
   /** True until the first write, or until failing writes would have shown. */
   get isTooEarly(): boolean {
     return !this.isFollower && this.#periodCount < EARLY_PERIODS && !this.#hasSeenWrites
+  }
+
+  get isIdle(): boolean {
+    return !this.isTooEarly && !this.#periods.slice(-IDLE_PERIODS).some(writesIn)
   }
 
   /** True for some seconds after writes have fallen steeply. */

@@ -99,6 +99,11 @@ export class ClusterClients {
     return ofSpeed ? { ...ofErrors, ...ofSpeed } : ofErrors
   }
 
+  get isIdle(): boolean {
+    const writable = [...this.members.values()].filter(({ watch }) => !watch.isFollower)
+    return writable.length > 0 && writable.every(({ watch }) => watch.isIdle)
+  }
+
   get isInDoubt(): boolean {
     return [...this.members.values()].some(({ watch }) => watch.verdict?.isInDoubt)
   }

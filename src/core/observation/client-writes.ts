@@ -90,6 +90,8 @@ export interface ClientWrites {
   readonly isInDoubt?: true
   /** The watch has just begun, and has too few samples to tell an idle member from one whose writes all fail. */
   readonly isTooEarly?: true
+  /** Only beside a canary, whose commits would pass for theirs: no client writes to any member. */
+  readonly isIdle?: true
   /** Steady writes have ended. */
   readonly silence?: { readonly sinceMs: number; readonly earlierPerSecond: number }
   /** Logins keep failing while nothing is written. */

@@ -42,10 +42,19 @@ export function lineOf(summary: LocalizedMessage): LocalizedMessage | null {
   return line?.key === 'progress.explained' ? { ...line, key: 'progress.plain' } : line
 }
 
+const HEADLINE_BY_EVIDENCE: Readonly<Record<string, string>> = {
+  'evidence.early': 'writes.checking',
+  'evidence.idle': 'writes.idle',
+  'evidence.canary-idle': 'writes.idle',
+  'evidence.obstacle': 'writes.unconfirmed',
+}
+
 /** True while the claim that writes go on awaits its evidence. */
 export const isCheckingWrites = ({ sentence, evidence }: Pick<ClusterDerivation, 'sentence' | 'evidence'>): boolean =>
-  besideEvidence(sentence, evidence?.sentence?.key) !== sentence
+  besideEvidence(sentence, evidence?.sentence?.key).key === 'writes.checking'
 
-/** Returns the summary as it is shown beside its evidence: it does not vouch for writes before that is in. */
-export const besideEvidence = (summary: LocalizedMessage, evidenceKey: string | null | undefined): LocalizedMessage =>
-  summary.key === 'writes.go-on' && evidenceKey === 'evidence.early' ? { ...summary, key: 'writes.checking' } : summary
+/** Returns the summary as it is shown beside its evidence: writes go on only if some are seen to succeed. */
+export function besideEvidence(summary: LocalizedMessage, evidenceKey: string | null | undefined): LocalizedMessage {
+  const key = summary.key === 'writes.go-on' && HEADLINE_BY_EVIDENCE[evidenceKey ?? '']
+  return key ? { ...summary, key } : summary
+}

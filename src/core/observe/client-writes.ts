@@ -6,7 +6,7 @@ import type { ClientFailure, ClusterMoment, NodeObservation, Writes } from '../o
 import { soleLeaderOf } from './groups'
 import { formatNames, message } from './message-builders'
 import { DEFAULT_LIMITS } from './rules'
-import { slowIssuesOf, WRITES_SLOW } from './slow-writes'
+import { isSlowness, slowIssuesOf } from './slow-writes'
 import { joinMessages } from './summary'
 import type { ClusterDerivation, HealthIssue, LocalizedMessage, Thresholds } from './types'
 
@@ -111,12 +111,18 @@ function idleNotes(members: readonly NodeObservation[]): LocalizedMessage[] {
   return [...(silent.length > 0 ? [message('clients.silent', silence)] : []), ...loginNotes(members)]
 }
 
+/** A symptom takes the place of the claim that writes go on. */
+const headed = (sentence: LocalizedMessage, key: string | undefined): LocalizedMessage =>
+  key && sentence.key === 'writes.go-on' ? { ...sentence, key } : sentence
+
 /** Writes do not go on if no client makes any, and either the leader's writers have left or logins fail. */
 function withIdleClients(derived: ClusterDerivation, members: readonly NodeObservation[]): ClusterDerivation {
   const sentence = joinMessages(derived.sentence, ...idleNotes(members))
   const { silence, failingLogins } = members.find(({ nodeId }) => nodeId === soleLeaderOf(derived))?.clientWrites ?? {}
-  const key = failingLogins ? 'writes.logins-failing' : silence && 'writes.silent'
-  return { ...derived, sentence: key && sentence.key === 'writes.go-on' ? { ...sentence, key } : sentence }
+  return {
+    ...derived,
+    sentence: headed(sentence, failingLogins ? 'writes.logins-failing' : silence && 'writes.silent'),
+  }
 }
 
 /** It raises no issue, since a single failed write suffices. */
@@ -165,13 +171,14 @@ function withSideIssues(
   const active = issues.filter(({ code }) => !rulesOff?.includes(code))
   const warnings = active.filter(({ severity }) => severity !== 'info')
   if (active.length === 0) return derived
+  const headline = active.every(({ code }) => isSlowness(code)) ? 'writes.slow' : 'writes.clients-failing'
   const needsWatching = derived.need === 'well' && warnings.length > 0
   return {
     ...derived,
     ...(needsWatching && { need: 'watch' }),
-    ...(needsWatching && warnings.every(({ code }) => code === WRITES_SLOW) && { isOnlySlow: true }),
+    ...(needsWatching && warnings.every(({ code }) => isSlowness(code)) && { isOnlySlow: true }),
     issues: [...derived.issues, ...active],
-    sentence: joinMessages(derived.sentence, ...active.map(({ sentence }) => sentence)),
+    sentence: joinMessages(headed(derived.sentence, headline), ...active.map(({ sentence }) => sentence)),
   }
 }
 

@@ -10,9 +10,12 @@ export function evidenceOf(
 ): WriteEvidence {
   if (writes !== 'accepted' && writes !== 'partial') return { kind: 'none' }
   const responding = observations.filter(({ reachability }) => reachability === 'ok')
+  const ofCanary = responding.some(({ clientWrites }) => clientWrites?.isIdle)
+    ? 'evidence.canary-idle'
+    : 'evidence.canary'
   // The canary's own writes are commits too, so it comes first.
   if (responding.some(({ canary }) => canary?.outcome === 'confirmed' && atMs - canary.atMs <= CONFIRMED_FOR_MS))
-    return { kind: 'canary', sentence: message(writes === 'partial' ? 'evidence.canary-only' : 'evidence.canary') }
+    return { kind: 'canary', sentence: message(writes === 'partial' ? 'evidence.canary-only' : ofCanary) }
   const times = responding.map(({ progress }) => progress?.committedAtMs).filter((each) => each !== undefined)
   const agoMs = atMs - Math.max(...times.filter((each) => each !== null))
   if (agoMs <= CONFIRMED_FOR_MS + (responding[0]?.graceMs ?? 0))

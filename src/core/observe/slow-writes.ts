@@ -4,6 +4,9 @@ import { formatNames, message } from './message-builders'
 import type { ClusterDerivation, HealthIssue, Thresholds } from './types'
 
 export const WRITES_SLOW = 'writes-slow'
+export const WRITES_SLOWER = 'writes-slower'
+
+export const isSlowness = (code: string): boolean => code === WRITES_SLOW || code === WRITES_SLOWER
 
 /** A duration is shown without its fraction of a second, which would make 1.9 s "about 1 s". */
 const shown = (ms: number): number => (ms < 1_000 ? Math.ceil(ms) : 1_000 * Math.round(ms / 1_000))

@@ -15,6 +15,7 @@ import {
 } from '#core/observation'
 import {
   consumerGroupsOf,
+  besideEvidence,
   controlsIsr,
   formatBytes,
   formatCount,
@@ -355,7 +356,7 @@ export function observationTable(
   const ofGroup = derivation.groupId === undefined ? '' : `, group ${derivation.groupId}`
   const lines = [
     `${cluster.name} (${cluster.engine})${derivation.totals ? '' : ofGroup}: ${byCondition(conditionOf(derivation), CONDITION_NAMES[conditionOf(derivation)].en)}`,
-    formatFor(cluster, derivation.sentence),
+    formatFor(cluster, besideEvidence(derivation.sentence, derivation.evidence?.sentence?.key)),
     ...(derivation.evidence?.sentence ? [formatFor(cluster, derivation.evidence.sentence)] : []),
     ...fieldLines(cluster.kind, derivation, conditionOf(derivation)),
     '',

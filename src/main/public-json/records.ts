@@ -14,7 +14,7 @@ import { areTranslations, isTranslations } from '#core/base'
 import type { AlertState } from '#contract/health'
 import type { RecordedEvent } from '#contract/history'
 import type { Incident } from '#contract/incidents'
-import { causeSentence, mapClaims, type Judgement, type NextStep } from '#contract/judgement'
+import { causeSentence, mapClaims, type JudgedCause, type Judgement, type NextStep } from '#contract/judgement'
 import { commandOf } from '#contract/judgement-command'
 import { proofRows } from '#contract/judgement-fields'
 import type { Run } from '#contract/plans'
@@ -75,7 +75,10 @@ function publicQuotation(line: CountedLine) {
   return { ...publicLine(line), novelty, count, isLowerBound, lastAtMs, isClientText, link }
 }
 
-function publicDiagnosis({ quotedNodeIds: _internal, ...diagnosis }: Diagnosis, evidence: Evidence | undefined) {
+function publicDiagnosis(
+  { quotedNodeIds: _quoted, namedChanges: _named, ...diagnosis }: Diagnosis,
+  evidence: Evidence | undefined,
+) {
   const quote = (ids: readonly string[]) => quotedLines(evidence, ids).map(publicLine)
   return {
     cause: rootCauseOf(diagnosis)?.kind ?? 'unknown',
@@ -106,6 +109,12 @@ function publicProofs(judgement: Judgement, evidence: Evidence | undefined) {
   )
 }
 
+const publicCause = ({ kind, clusterId, sentence }: JudgedCause) => ({
+  kind,
+  clusterId,
+  text: formatInEnglish(sentence),
+})
+
 /** `cause` and `lostWrites` are older keys of an incident, so the judgement's have other names. */
 function publicJudgement(judgement: Judgement, incidentId: string, nameOf: NameOf) {
   const { severity, title, cause, writes, lostWrites, toRepair, nextStep, occurrences, actions } = judgement
@@ -121,7 +130,8 @@ function publicJudgement(judgement: Judgement, incidentId: string, nameOf: NameO
   return {
     title: formatInEnglish(title),
     severity,
-    rootCause: cause && { kind: cause.kind, clusterId: cause.clusterId, text: formatInEnglish(cause.sentence) },
+    rootCause: cause && publicCause(cause),
+    clues: (judgement.clues ?? []).map(publicCause),
     writes,
     loss: lostWrites,
     toRepair,

@@ -7,7 +7,7 @@ import { PostgresCluster } from '../../integration/engines/support/postgres'
 import { command } from './command'
 import { expect, type Quorate } from './fixtures'
 import { startSshHost } from './ssh-host'
-import { openCluster, sentence } from './story'
+import { openCluster, sentence, WRITABLE } from './story'
 
 /** p1 leads and p2 follows asynchronously. Operations are allowed, and `hosted` has host access, on db1. */
 export async function withLedger(
@@ -30,7 +30,7 @@ export async function withLedger(
     await command(quorate, 'cluster', 'mode', 'ledger', 'operate')
     await command(quorate, 'cluster', 'service', 'ledger', hosted, ...service, '--log-file', log)
     await openCluster(quorate.page, 'ledger')
-    await expect(sentence(quorate.page)).toContainText('Writes go on')
+    await expect(sentence(quorate.page)).toHaveText(WRITABLE)
     await story(db)
   } finally {
     await Promise.all([db.close(), hosts.close(), ssh.close()])

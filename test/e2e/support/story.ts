@@ -30,13 +30,17 @@ export type ClusterPage =
 /** The state of the open cluster, in words. */
 export const sentence = (page: Page): Locator => page.locator('header p[role="status"] > span').last()
 
+/** An engine whose commits are counted is idle between writes. */
+const TAKES_WRITES = '^(Writes go on|Idle)\\. '
+export const WRITABLE = new RegExp(TAKES_WRITES)
+
 /** What it says while every voter takes part. A busy machine may add that a disk is slow. */
 export const allAgree = (voters: number, fence = '\\w+'): RegExp =>
   new RegExp(
-    `^Writes go on\\. n\\d (is the leader|has been leader since \\S+) \\(${fence} \\S+\\)\\. .*${voters} of ${voters} voters agree; can lose \\d\\.`,
+    `${TAKES_WRITES}n\\d (is the leader|has been leader since \\S+) \\(${fence} \\S+\\)\\. .*${voters} of ${voters} voters agree; can lose \\d\\.`,
   )
 export const QUORATE = allAgree(3)
-export const AT_RISK = /^Writes go on\. .*; (losing one more stops writes|can lose \d more)\./
+export const AT_RISK = /^(Writes go on|Idle)\. .*; (losing one more stops writes|can lose \d more)\./
 export const WRITES_STOPPED = /^Writes have stopped/
 
 /**

@@ -309,7 +309,7 @@ test.skipIf(!hasMariadb())('one look at a ring needs only SLAVE MONITOR, from ei
   await cluster.sql(2, 'START SLAVE')
   await cluster.servers.kill('m2')
   await cluster.untilStatus(1, 'Slave_running', 'OFF')
-  expect((await said(1))[1]).toContain('Writes go on.')
+  expect((await said(1))[1]).toMatch(/(Writes go on|Idle)\./)
 })
 
 describe.skipIf(!hasGalera())('Galera, whose members announce no address', () => {
@@ -395,11 +395,11 @@ test.skipIf(!hasGalera())(
       (({ code, stdout, stderr }) => [code, stdout + stderr])(await observe(cluster, cluster.endpoint(n)))
     expect(await said(2)).toEqual([
       0,
-      expect.stringMatching(/Writes go on\..*1 replica is following.*is also a node of a Galera cluster/s),
+      expect.stringMatching(/(Writes go on|Idle)\..*1 replica is following.*is also a node of a Galera cluster/s),
     ])
     expect(await said(1)).toEqual([
       0,
-      expect.stringMatching(/Writes go on\..*g1 also replicates to asynchronous replicas/s),
+      expect.stringMatching(/(Writes go on|Idle)\..*g1 also replicates to asynchronous replicas/s),
     ])
     await cluster.sql(1, 'SET GLOBAL wsrep_reject_queries = ALL')
     expect(await said(2)).toEqual([4, expect.stringContaining('wsrep_reject_queries is ALL')])

@@ -117,7 +117,7 @@ it("observes through SSH, by the user's and the system's configuration, and thro
   )
   const flags = ['--accept-new', '--allow-commands']
   for (const address of [`redis://${redis}`, `etcd://${etcd.endpoints.join()}`])
-    expect(await quorate('observe', address, '--via', 'bastion', ...flags)).toContain('Writes go on')
+    expect(await quorate('observe', address, '--via', 'bastion', ...flags)).toMatch(/Writes go on|Idle/)
   await quorate('observe', `redis://${redis}`, '--via', 'proxied', ...flags)
   expect(readFileSync(onC('relayed'), 'utf8')).toBe('yes')
 })

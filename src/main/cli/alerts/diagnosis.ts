@@ -11,7 +11,7 @@ import {
   type Diagnosis,
   type Evidence,
 } from '#contract/diagnosis'
-import { causeSentence, type JudgedCause, type Judgement, type Proof } from '#contract/judgement'
+import { causeSentence, type Judgement, type Proof } from '#contract/judgement'
 import { causeQuotation, proofRows } from '#contract/judgement-fields'
 import { entryText, isUndated } from '#contract/logs'
 import { oneLine, truncate } from '#core/base'
@@ -41,7 +41,7 @@ export const quote = (lines: readonly CountedLine[], detailMax = DETAIL_CHARACTE
 export const formatDiagnosis = (
   diagnosis: Diagnosis,
   evidence: Evidence | undefined,
-  cause: JudgedCause | null,
+  { cause, clues = [] }: Judgement,
 ): string[] => [
   ...paragraph('Why it happened', [
     ...(rootCauseOf(diagnosis) || causeQuotation(cause, evidence)
@@ -54,6 +54,10 @@ export const formatDiagnosis = (
       ...indented(quotedSessions(evidence, link)),
     ]),
   ]),
+  ...paragraph(
+    'Clues',
+    clues.flatMap(({ sentence }) => wrapped(`  ${oneLine(formatInEnglish(sentence))}`, 4)),
+  ),
   ...paragraph('New in the logs', quote(newMessages(evidence))),
   ...paragraph(
     'Could not be read',

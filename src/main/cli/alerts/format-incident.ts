@@ -184,7 +184,7 @@ export function formatIncident(
       ...fieldRows(incident, nowMs, evidence),
       ...savedPlaces(incident).map((place) => ['Saved in', place]),
     ]),
-    ...(diagnosis ? formatDiagnosis(diagnosis, evidence, judgement.cause) : []),
+    ...(diagnosis ? formatDiagnosis(diagnosis, evidence, judgement) : []),
     ...formatActivity(activity),
     ...paragraph('What changed first', changeLines(incident)),
     ...paragraph(

@@ -9,6 +9,7 @@ import { diff } from '#core/base'
 import { unrecordedRestarts } from '#core/leadership'
 import type { EngineRuleCode } from '#core/observation'
 import {
+  besideEvidence,
   ENTRY_FAILING,
   hostIssuesOf,
   isConfirmedByMember,
@@ -314,7 +315,7 @@ export class Evaluator {
     }
     if (mayElect) this.incidents.recordPlannedChange(clusterId, derivation.atMs)
     if (isChanging || completed !== null) this.ports.onPlanned(clusterId)
-    this.summaries.set(clusterId, derivation.sentence)
+    this.summaries.set(clusterId, besideEvidence(derivation.sentence, derivation.evidence?.sentence?.key))
     const excuses = [...planned, ...switchovers.excuses(), ...(isImpaired ? this.latePolls(moment) : [])]
     const issues = this.alertingIssues(withHosts.issues, excuses, moment)
     // Findings can page, but are no incident, which would change the cluster's state.

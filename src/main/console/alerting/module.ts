@@ -372,7 +372,10 @@ export class AlertingModule implements Module {
       })
     this.incidents.contexts.verbsOf = async (clusterId) => {
       const offered = await operations.operations.verbs(clusterId)
-      return offered.ok ? offered.value : null
+      const accepts = await operations.operations.acceptedSettings(clusterId)
+      return offered.ok
+        ? offered.value.map((each) => (accepts && each.id === 'set' ? { ...each, accepts } : each))
+        : null
     }
     this.incidents.contexts.controlledIdsOf = (clusterId) =>
       Object.keys(controlledServices(operations.settings.settings(clusterId).services))

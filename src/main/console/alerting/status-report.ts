@@ -79,6 +79,7 @@ export async function reportStatus(sources: ReportSources): Promise<StatusReport
       leader: view.derivation.topology.nodes.find(({ id }) => id === leaderId)?.name,
       evidence,
       hasOpenIncident: open.incidents.length > 0,
+      evidenceKey: isLive && isCurrent ? view.derivation.evidence?.sentence?.key : undefined,
       isChecking: isLive && isCurrent && isCheckingWrites(view.derivation),
       isOnlySlow: isOnlySlow(derivedStatus(cluster, view, atMs), open),
     }
@@ -100,7 +101,7 @@ export async function reportStatus(sources: ReportSources): Promise<StatusReport
       cluster,
       section: sectionOf(each),
       condition: each.condition,
-      text: formatFor(cluster, each.isChecking ? besideEvidence(status.sentence, 'evidence.early') : status.sentence),
+      text: formatFor(cluster, besideEvidence(status.sentence, each.evidenceKey)),
       hasOpenIncident,
       ...(each.isOnlySlow && { isOnlySlow: true }),
       ...(each.isChecking && { isChecking: true }),

@@ -335,6 +335,12 @@ export class Operations {
     )
   }
 
+  /** Returns which settings the cluster's verb `set` changes. */
+  async acceptedSettings(clusterId: string): Promise<Verb<unknown>['accepts']> {
+    const cluster = await this.#ports.cluster(clusterId)
+    return cluster ? (await offeredBy(cluster)).find(({ accepts }) => accepts)?.accepts : undefined
+  }
+
   latestRun(clusterId: string): Run | null {
     return this.#store.latestRun(clusterId)
   }

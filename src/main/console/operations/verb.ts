@@ -194,6 +194,8 @@ export interface Verb<Control, Facts = unknown> extends VerbDescription {
   readonly inspectTimeoutMs?: number
   /** Returns why the cluster does not offer the verb, or null. Pure. */
   whyNot?(cluster: ClusterSnapshot): Explanation | null
+  /** For `set`: false if it leaves this setting to the user. Pure. */
+  readonly accepts?: (assignment: Assignment) => boolean
   /** Returns the snapshot's `newcomer`. It is approved like new host commands before anything reaches it. Pure. */
   newcomerOf?(cluster: ClusterSnapshot, input: VerbInput): Newcomer | Refusal
   /**

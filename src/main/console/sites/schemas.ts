@@ -140,6 +140,7 @@ const judgement = v.looseObject({
   severity: v.picklist(['info', 'warning', 'critical']),
   title: message,
   cause: v.nullable(v.looseObject({ clusterId, sentence: message })),
+  clues: v.exactOptional(v.array(v.looseObject({ clusterId, sentence: message }))),
   writes: v.looseObject({ state: text(32), downtime: v.nullable(v.object({ atLeastMs: number, atMostMs: number })) }),
   lostWrites: v.nullable(v.looseObject({ verdict: text(32), member: v.nullable(member) })),
   toRepair: v.array(member),

@@ -106,6 +106,10 @@ export const RESOURCES = {
     title: described(text, 'The impact, or else the cause.'),
     severity,
     rootCause: described(v.nullable(v.looseObject({ kind: text, clusterId: text, text })), 'Null if unknown.'),
+    clues: described(
+      v.array(v.looseObject({ kind: text, clusterId: text, text })),
+      'What else came with the symptom, best first.',
+    ),
     writes: v.looseObject({
       state: v.picklist(['unaffected', 'stopped', 'resumed', 'unknown']),
       isPartial: v.boolean(),

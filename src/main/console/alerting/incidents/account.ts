@@ -199,6 +199,8 @@ export const accountSchema = v.object({
     }),
   ),
   diagnosis: v.exactOptional(diagnosisSchema),
+  /** The metrics that deviated before it. */
+  changedFirst: v.exactOptional(v.array(changeSchema)),
   /** What had changed on the members before it. */
   comparison: v.exactOptional(
     v.object({

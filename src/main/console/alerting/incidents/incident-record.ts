@@ -13,7 +13,7 @@ import {
 import type { ConsoleMessageKey } from '#contract/console-messages'
 import { truncate, type Text } from '#core/base'
 import { message, type LocalizedMessage } from '#core/observe'
-import { accountSchema, changeSchema, createAccount, flag, number, texts, type Account } from './account'
+import { accountSchema, createAccount, flag, number, texts, type Account } from './account'
 import { pagingSchema } from './judge/facts'
 import { INCIDENT_LIMITS } from './limits'
 
@@ -50,7 +50,6 @@ export const incidentRecordSchema = v.object({
   notes: v.exactOptional(v.array(incidentNoteSchema)),
   acknowledgements: v.exactOptional(v.array(acknowledgementSchema)),
   /** The metrics that deviated. Earlier releases stored changed parameters here too. */
-  changedFirst: v.exactOptional(v.array(changeSchema)),
   paging: v.exactOptional(pagingSchema),
   /** Until then its card stays open, also after `untilMs`. Earlier releases closed it. */
   staysOpen: flag,

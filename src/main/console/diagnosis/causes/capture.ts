@@ -1,5 +1,6 @@
 /** All that is saved about an incident's cause. It is plain JSON, with times on the console's clock. */
 import type { CauseLink, SavedMember, UnreadSource } from '#contract/diagnosis'
+import type { IncidentChange } from '#contract/incidents'
 import type { LogEntry } from '#contract/logs'
 import type { Baseline } from '#core/evidence'
 import type { Comparison, Mismatch } from '#core/formation'
@@ -77,6 +78,7 @@ export interface CapturedMember extends SavedMember {
   readonly loggedEarlier?: boolean
   /** What its clients have failed to do, as the polls have measured it. */
   readonly clientsFail?: 'logins' | 'requests'
+  readonly clientErrorsPerSecond?: number
   readonly hostSilentAtMs: number | null
   /** Something else on its host went on responding, so the host was not down. */
   readonly hasLiveNeighbour?: true
@@ -155,6 +157,8 @@ export interface Capture {
   readonly members: readonly CapturedMember[]
   /** A comparison is under way or due. It is not saved. */
   readonly isComparing?: boolean
+  /** What had changed before the incident, which stores that itself. */
+  readonly changes?: readonly IncidentChange[]
   /** Only if a member had not joined. */
   readonly formation?: SavedFormation | undefined
 }

@@ -1,9 +1,12 @@
 /** Joins the findings about all members into one chain. A pure function of the capture, so that it can be replayed. */
 import { isDeepStrictEqual } from 'node:util'
 import type { CauseLink, Diagnosis, UnreadSource } from '#contract/diagnosis'
+import { SLOW_MS } from '#core/activity'
 import { templateOf } from '#core/evidence'
 import { causeByKind, CONSEQUENCES } from '#core/observe/causes'
+import { WRITES_SLOWER } from '#core/observe/slow-writes'
 import type { CauseTable } from '../../engines/cause-table'
+import { isNamedIn } from '../changes/naming'
 import { TIMING, type Capture } from './capture'
 import { explainCluster } from './cluster'
 import { copiedIdsOf, spanAfter } from './copies'
@@ -172,6 +175,18 @@ function covers({ untilMs = Infinity }: Capture['lostStores'][number], capture: 
   return !isLeaderDown && untilMs >= Math.min(sinceMs, failingSinceMs ?? Infinity) - slackMs
 }
 
+/** Returns the changes that the clients' error names, or else a statement that is slow. */
+function namedChangesOf({ changes = [], codes, members }: Capture, quotations: readonly Quoted[]): string[] {
+  const sessions = codes.includes(WRITES_SLOWER) ? members.flatMap((each) => each.sessions?.sessions ?? []) : []
+  const texts = [
+    ...quotations.flatMap(({ link, line }) => (link === 'clients' ? line.message : [])),
+    ...sessions.flatMap(({ state, stateMs, statement }) =>
+      state !== 'idle' && (stateMs ?? 0) >= SLOW_MS ? (statement ?? []) : [],
+    ),
+  ]
+  return changes.flatMap((change) => (texts.some((text) => isNamedIn(text, change)) ? change.metric : []))
+}
+
 export function diagnose(capture: Capture, tables: Tables, willReadAgain = false): Diagnosis {
   const { sinceMs, earliestMs } = capture
   const lostStores = capture.lostStores.filter((store) => covers(store, capture))
@@ -219,10 +234,12 @@ export function diagnose(capture: Capture, tables: Tables, willReadAgain = false
   const isRepeated = ({ sentence }: CauseLink, at: number): boolean =>
     at < (capture.earlier?.length ?? 0) &&
     links.slice(at + 1).some((each) => isDeepStrictEqual(each.sentence, sentence))
+  const namedChanges = namedChangesOf(capture, quotations)
   return {
     chain: links.filter((link, at) => !isRepeated(link, at)).slice(0, SHOWN.linksMax),
     unread: [...unreadOf(capture), ...uncomparedOf(capture)],
     ...(quotedNodeIds.length > 0 && { quotedNodeIds: [...new Set(quotedNodeIds)] }),
+    ...(namedChanges.length > 0 && { namedChanges }),
     // The kernel's are there even if no log of a member is known.
     savedLines: capture.members.flatMap(({ lines }) => lines).filter(({ source }) => source !== 'kernel').length,
   }

@@ -102,8 +102,17 @@ interface Job {
   readonly stop: AbortController
 }
 
-const newsOf = ({ cause, nodeIds, untilMs, counts, alertIds }: Incident): string =>
-  JSON.stringify([cause, nodeIds, untilMs, counts.member, counts.election, counts.alert, alertIds])
+const newsOf = ({ cause, nodeIds, untilMs, counts, alertIds, changedFirst }: Incident): string =>
+  JSON.stringify([
+    cause,
+    nodeIds,
+    untilMs,
+    counts.member,
+    counts.election,
+    counts.alert,
+    alertIds,
+    changedFirst?.length,
+  ])
 
 /** Restarts the back-off. */
 function noteNews(job: Job): void {
@@ -285,7 +294,8 @@ export class Causes {
     job.savedDigest = digest
     const [isOpen, watched] = [job.incident.untilMs === null, this.#watchedOf(job)]
     const isComparing = isOpen && watched !== undefined && awaitsComparison(capture, watched)
-    job.owner.publish(job.incident.id, diagnose({ ...capture, members, isComparing }, tables, isOpen))
+    const { id, changedFirst: changes = [] } = job.incident
+    job.owner.publish(id, diagnose({ ...capture, members, isComparing, changes }, tables, isOpen))
   }
 
   async #round(job: Job): Promise<void> {
@@ -413,6 +423,7 @@ export class Causes {
       member.host = now.host
       if (member.hostSilentAtMs !== null && this.#hasLiveNeighbour(member)) member.hasLiveNeighbour = true
       if (now.clientsFail) member.clientsFail = now.clientsFail
+      if (now.clientErrorsPerSecond) member.clientErrorsPerSecond ??= now.clientErrorsPerSecond
       // The first downtime counts. It may be from before this console's start.
       const { downtime } = member
       if (downtime === null || downtime.downAtMs === now.downtime?.downAtMs) member.downtime = now.downtime
@@ -480,7 +491,10 @@ export class Causes {
         host: this.#ports.hostOf(clusterId, nodeId),
         wasLeader: hasLedBetween(this.#ports.leadership(clusterId), nodeId, sinceMs - TIMING.shutdownMs, sinceMs),
         downtime: isDuring ? downtime : null,
-        ...(failure && { clientsFail: failure.isOfLogins ? 'logins' : 'requests' }),
+        ...(failure && {
+          clientsFail: failure.isOfLogins ? 'logins' : 'requests',
+          clientErrorsPerSecond: failure.errorsPerSecond,
+        }),
         lines: [],
         hostStates: [],
         sessions: null,

@@ -26,6 +26,8 @@ const { slackMs, leadMs, togetherMs } = TIMING
 export const GIVE_UP_MS = 100
 /** From this count on, an error is one that somebody keeps getting. */
 const RECURRENCES_MIN = 3
+/** A message explains the errors of clients from this share of them on. */
+const SIZE_SHARE_MIN = 0.2
 /** How engines call replication, its roles and its logs. */
 const REPLICATION =
   /\b(?:replica\w*|primary|master|slave|standby|leader|follower|upstream|sync source|wal|oplog|(?:bin|relay )log|raft)\b/i
@@ -115,10 +117,17 @@ function failedStart<Each extends Novel>(all: readonly Each[], member: Member, i
 const recurs = ({ count, member, lastAtMs }: Novel, { sinceMs }: Case): boolean =>
   count >= RECURRENCES_MIN && member.downtime?.isOver !== false && lastAtMs >= sinceMs - slackMs
 
+/** False if the polls have counted far more errors than the message accounts for. */
+function isLargeEnough({ member: { clientErrorsPerSecond = 0, messages }, line, count, lastAtMs }: Novel): boolean {
+  const expected = (clientErrorsPerSecond * (lastAtMs - line.atMs)) / 1_000
+  return messages?.hasGaps === true || count >= SIZE_SHARE_MIN * expected
+}
+
 function failsClients<Each extends Novel>(all: readonly Each[], member: Member, incident: Case): Each | undefined {
   if (incident.isAboutMember) return undefined
   const erring = all
     .filter((each) => recurs(each, incident) && each.line.phase === 'running' && each.line.kind !== 'peer-lost')
+    .filter(isLargeEnough)
     .sort((one, other) => other.count - one.count)
   const ofKind = (...kinds: string[]): Each | undefined =>
     erring.find(({ line }) => kinds.includes(clientErrorOf(line) ?? ''))

@@ -77,7 +77,9 @@ export class ClientErrors {
     const cluster = this.#clusters.get(observation.clusterId)
     if (cluster === undefined || observation.reachability !== 'ok') return observation
     const { chart, writesPerSecond } = cluster.members.get(observation.nodeId) ?? {}
-    const clientWrites = cluster.verdictOn(observation.nodeId)
+    const verdict = cluster.verdictOn(observation.nodeId)
+    const isIdle = this.#ports.engines.canaries.writerOf(observation.clusterId) !== undefined && cluster.isIdle
+    const clientWrites = isIdle ? { ...verdict, isIdle: true as const } : verdict
     const metrics = chart && writesPerSecond !== undefined && { ...observation.metrics, [chart]: writesPerSecond }
     if (!metrics && !clientWrites) return observation
     return { ...observation, ...(metrics && { metrics }), ...(clientWrites && { clientWrites }) }

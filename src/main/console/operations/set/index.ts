@@ -6,7 +6,7 @@ import { namesOf } from '../members'
 import { mergeConditions } from '../restart/hand-over'
 import { observationOf, responds } from '../restart/readiness'
 import { memberName, type ClusterSnapshot, type Verb, type VerbRequest } from '../verb'
-import { warningsFor } from './catalogue'
+import { warningsFor, whyRefused } from './catalogue'
 import type { SetHook } from './hook'
 import {
   factorWarnings,
@@ -90,6 +90,7 @@ export function setVerb<Control, Facts>(hook: SetHook<Control, Facts>): Verb<Con
     inputs: { settings: 'required', ...(hook.restart && { maxPauseMs: 'optional' }) },
     inspectTimeoutMs: READ_TIMEOUT_MS,
     whyNot: (cluster) => hook.whyNot?.(cluster) ?? null,
+    accepts: (assignment) => whyRefused(hook.catalogue, assignment) === null,
     async inspect(context, cluster, request) {
       const asked = requestOf(cluster, request)
       if (whyNotAsk(asked)) return { readings: {} }

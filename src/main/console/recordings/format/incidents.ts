@@ -58,11 +58,13 @@ const action = fields({
 
 const proofs = v.array(fields({ clusterId: id, atMs: optionalTime, sentence: message, lineIds: ids }))
 
+const judgedCause = fields({ kind: code, clusterId: id, sentence: message })
+
 const judgement = fields(
   {
     severity,
     title: message,
-    cause: v.nullable(fields({ kind: code, clusterId: id, sentence: message })),
+    cause: v.nullable(judgedCause),
     writes: fields(
       {
         state: code,
@@ -96,7 +98,7 @@ const judgement = fields(
     occurrences: number,
     actions: v.array(titledByVerb(action)),
   },
-  { isFaultPresent: flag, proofs: fields(all(proofs, ...CLAIMS)) },
+  { isFaultPresent: flag, clues: v.array(judgedCause), proofs: fields(all(proofs, ...CLAIMS)) },
 )
 
 const foundWrites = fields(
@@ -164,7 +166,10 @@ const optional = {
   isOutOfSight: flag,
   isStartUnknown: flag,
   reconstructed: fields({ fromMs: time, toMs: time, reason: code }),
-  diagnosis: fields({ chain: v.array(causeLink), unread: v.array(unread), savedLines: number }, { quotedNodeIds: ids }),
+  diagnosis: fields(
+    { chain: v.array(causeLink), unread: v.array(unread), savedLines: number },
+    { quotedNodeIds: ids, namedChanges: dropped(v.array(text)) },
+  ),
   changedFirst: v.array(
     fields({ atMs: time, kind: code, metric: changedMetric, nodeId: optionalId, sentence: message }, { afterMs: time }),
   ),

@@ -204,6 +204,7 @@ const clientWrites = fields(
     silence: fields({ sinceMs: time, earlierPerSecond: number }),
     failingLogins: fields({ errorsPerSecond: number }, { code: term }),
     isInDoubt: flag,
+    isIdle: flag,
     isTooEarly: flag,
   },
 )

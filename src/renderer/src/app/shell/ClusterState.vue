@@ -38,8 +38,8 @@ const { moment } = useClusterMoment(() => props.cluster.id)
 const derivation = useDerivation(() => props.cluster.id)
 const { state, fields } = useClusterState(() => props.cluster.id)
 const summary = computed(() => {
-  const status = ranking.statusOf(props.cluster.id)
-  return status ? formatMessage(status.sentence) : state.value.headline
+  const sentence = ranking.shownSentenceOf(props.cluster.id)
+  return sentence ? formatMessage(sentence) : state.value.headline
 })
 const isLoading = computed(() => ranking.isLoading(props.cluster.id))
 const alerts = useAlerts()

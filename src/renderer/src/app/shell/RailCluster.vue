@@ -18,8 +18,8 @@ const id = computed(() => props.ranked.cluster.id)
 const name = computed(() => fullNameOf(props.ranked.cluster))
 useHistorySubscription(id, 'row')
 const summary = computed(() => {
-  const status = ranking.statusOf(id.value)
-  return status ? formatMessage(status.sentence) : tr`Waiting for the first response from the cluster’s members.`
+  const sentence = ranking.shownSentenceOf(id.value)
+  return sentence ? formatMessage(sentence) : tr`Waiting for the first response from the cluster’s members.`
 })
 const state = computed(() =>
   ranking.isLoading(id.value) ? tr`Loading…` : translate(CONDITION_NAMES[props.ranked.condition]),

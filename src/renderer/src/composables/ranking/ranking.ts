@@ -4,7 +4,7 @@ import { isClusterSilenced, rankOf, withOpenRecords, type OpenRecords, type Stat
 import { isSilenceActive } from '#contract/silences'
 import { statusWithoutLink } from '#contract/sites'
 import { diff } from '#core/base'
-import { besideEvidence, conditionOf, type Condition } from '#core/observe'
+import { besideEvidence, conditionOf, type Condition, type LocalizedMessage } from '#core/observe'
 import { useAlerts } from '../alerts/alerts'
 import { useSilences } from '../alerts/silences'
 import { useClusters } from '../clusters/clusters'
@@ -59,13 +59,14 @@ export const useRanking = defineStore('ranking', () => {
       return statusWithoutLink(site, time.nowMs)
     return summary && withOpenRecords(summary.status, recordsOf(clusterId))
   }
+  function shownSentenceOf(clusterId: string): LocalizedMessage | null {
+    const status = statusOf(clusterId)
+    return status && besideEvidence(status.sentence, moments.summaryOf(clusterId).value?.evidenceKey)
+  }
   /** A cluster is not shown as healthy while its headline says that writes are still being checked. */
   function shownConditionOf(clusterId: string): Condition {
-    const status = statusOf(clusterId)
-    const condition = conditionOf(status)
-    if (status === null || condition !== 'healthy') return condition
-    const { key } = besideEvidence(status.sentence, moments.summaryOf(clusterId).value?.evidenceKey)
-    return key === 'writes.checking' ? 'unknown' : condition
+    const condition = conditionOf(statusOf(clusterId))
+    return condition === 'healthy' && shownSentenceOf(clusterId)?.key === 'writes.checking' ? 'unknown' : condition
   }
   function isSilenced(clusterId: string): boolean {
     // A site's silence does not cover the link to it.
@@ -134,6 +135,7 @@ export const useRanking = defineStore('ranking', () => {
     of: (clusterId: string): RankedCluster | undefined => byId.value.get(clusterId),
     statusOf,
     shownConditionOf,
+    shownSentenceOf,
     isLoading,
   }
 })

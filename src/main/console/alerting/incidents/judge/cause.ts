@@ -9,11 +9,11 @@ import { isMisdirected, symptomsOf } from '#console/diagnosis/causes/symptoms'
 import { alertRuleAdvising, engineRuleAdvising, traitsOf } from '#console/engines/rule-records'
 import type { Account } from '../account'
 import { polledStopsOf } from '../write-stops'
-import { changedSettingsOf } from './changed-settings'
+import { changesOf } from './changes'
 import { Claim, proofOfHead, proofsOfLink } from './claims'
 import { remainingSymptom, type Effects } from './effects'
 import { lagCauseOf } from './lag'
-import { bestOf, type Candidate } from './ranking'
+import { ranked, tested, type Candidate } from './ranking'
 import { rejectsLoginAlone } from './steps'
 
 type CauseClaim = Claim<JudgedCause | null>
@@ -54,11 +54,11 @@ function measuredCauseOf(account: Account): JudgedCause | null {
 }
 
 /** Without a cause, the evidence may still tell a dead process from a dead host. */
-function partialCauseOf(chain: readonly CauseLink[]): CauseClaim {
+function partialCauseOf(chain: readonly CauseLink[]): CauseClaim | undefined {
   const start = chain.find(({ kind }) => kind === 'start-failed' || kind === 'still-running')
   if (start) return causeOfLink(start)
   const link = chain.find(({ kind }) => kind === 'gone' || kind === 'exited' || kind === 'host-silent')
-  if (link === undefined) return NO_CAUSE
+  if (link === undefined) return undefined
   // A variant already says how little the log shows.
   if (link.sentence.key !== `diagnosis.${link.kind}`) return causeOfLink(link)
   const key = link.kind === 'host-silent' ? 'field.cause.host-silent' : 'field.cause.ended'
@@ -93,6 +93,8 @@ function standingCausesOf({ facts }: Account, { writes }: Effects, chain: readon
 function ruleCandidatesOf(account: Account): Candidate[] {
   const [{ head, keys }, cause] = [account, measuredCauseOf(account)]
   if (cause === null) return []
+  // The watch of the clients has weighed these errors against the writes.
+  if (cause.kind === CLIENT_WRITES_FAILING) return [tested(cause, proofOfHead(account), { place: true, size: true })]
   const rule = sharedRule(head.cause)
   const others = symptomsOf(keys.map((key) => key.replace(/:.*/, '')).filter((code) => code !== head.cause))
   const isBystander = rule?.detectOnHost !== undefined && polledStopsOf(account).length > 0
@@ -101,7 +103,11 @@ function ruleCandidatesOf(account: Account): Candidate[] {
 }
 
 /** What is still broken comes before a failure that is over. */
-export function leadingCauseOf(record: Account, effects: Effects, chain: readonly CauseLink[]): CauseClaim {
+export function leadingCauseOf(
+  record: Account,
+  effects: Effects,
+  chain: readonly CauseLink[],
+): { cause: CauseClaim; clues: JudgedCause[] } {
   const brokenIds = remainingSymptom(record, effects)?.nodeIds ?? []
   const isBroken = (id: string): boolean => brokenIds.includes(id)
   // The chain counts no broken replication as the cause of a leader's failure, but that is not the question here.
@@ -110,11 +116,16 @@ export function leadingCauseOf(record: Account, effects: Effects, chain: readonl
       (causeByKind(kind)?.leadsTo || isMismatch(kind)) && isPresent !== false && nodeIds.some(isBroken),
   )
   // The restart of one member does not explain why another cannot follow.
-  if (fault === undefined && brokenIds.length > 0 && !record.head.nodeIds.some(isBroken)) return NO_CAUSE
+  if (fault === undefined && brokenIds.length > 0 && !record.head.nodeIds.some(isBroken))
+    return { cause: NO_CAUSE, clues: [] }
   const [first] = standingCausesOf(record, effects, chain)
   const root = fault ?? (first && keptDownBy(record, chain, first)) ?? first
   // The chain has only links that are tied to the symptom.
   const linked = root ? [{ claim: causeOfLink(root), tests: { onset: true, place: true, fit: true } }] : []
-  const best = bestOf([...linked, ...changedSettingsOf(record), ...ruleCandidatesOf(record)])
-  return best?.claim ?? lagCauseOf(record) ?? partialCauseOf(chain)
+  // These only narrow the cause down.
+  const partial = [lagCauseOf(record), partialCauseOf(chain)].flatMap((claim) =>
+    claim ? { claim, tests: { fit: true } } : [],
+  )
+  const { cause, clues } = ranked([...linked, ...changesOf(record), ...ruleCandidatesOf(record), ...partial])
+  return { cause: cause?.claim ?? NO_CAUSE, clues }
 }

@@ -136,6 +136,10 @@ export const factsSchema = v.object({
   ),
   /** The operation in progress, which may be older than the incident, and the verbs that have to wait for it. */
   run: v.optional(v.object({ id: v.string(), by: v.string(), blocks: v.array(v.string()) })),
+  /** The operation that ended just before the incident, and when. */
+  precedingRun: v.optional(v.object({ atMs: v.number(), title: translationsSchema })),
+  /** The changed settings that the verb `set` would restore. */
+  revertible: v.optional(v.array(v.string())),
   /** Quorate may run no operation on the cluster. */
   isReadOnly: v.optional(v.boolean()),
   /** The id of the engine, while all members are down and none has ever responded. */

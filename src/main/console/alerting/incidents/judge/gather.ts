@@ -7,13 +7,16 @@ import { isWatcher, dataGroupOf, recordOf, type LeadershipHistory } from '#core/
 import { knownOr } from '#core/observation'
 import { ownWritesOf, isEngineRule, leaderOf, type TopologyNode } from '#core/observe'
 import type { Situation } from '#console/operations/gate/situation'
+import type { Verb } from '#console/operations/verb'
 import { incumbentOver } from '#core/observe/rivals'
+import type { Account } from '../account'
 import type { TrackedIncident } from '../correlation'
 import { misdirects } from '../entry-stops'
 import { isOutage } from '../write-stops'
 import { INCIDENT_LIMITS } from '../limits'
 import { asSeenBy } from '../lost-sight'
 import { findOutageSymptom, isCause, isTelling, refusesWrites, type IncidentSnapshot, type Symptom } from '../symptoms'
+import { ONSET_MS, reversalOf } from './changes'
 import { stillRunningOf } from './effects'
 import type { Facts, MemberFact, SymptomFact } from './facts'
 import { lagsOf } from './lag'
@@ -33,7 +36,7 @@ const STATE_BY_CODE: Readonly<Record<string, RepairState>> = {
 }
 
 export interface ClusterContext {
-  readonly verbs: readonly Pick<OfferedVerb, 'id' | 'whyNot'>[]
+  readonly verbs: readonly (Pick<OfferedVerb, 'id' | 'whyNot'> & Pick<Verb<unknown>, 'accepts'>)[]
   /** The members that Quorate can start and stop. */
   readonly controlledIds: readonly string[]
   readonly leadership?: LeadershipHistory
@@ -209,6 +212,17 @@ function downEngineOf(last: Facts | undefined, { derivation, lab }: IncidentSnap
   return isEveryMemberDown ? (context.situation?.cluster.info.kind ?? last?.downEngine) : undefined
 }
 
+function precedingRunOf({ sinceMs }: Account, run: Run | null): Facts['precedingRun'] {
+  const atMs = run?.endedAtMs ?? Infinity
+  return run && atMs <= sinceMs && atMs >= sinceMs - ONSET_MS ? { atMs, title: run.plan.title } : undefined
+}
+
+function revertibleIn({ comparison }: Account, { verbs }: ClusterContext): string[] | undefined {
+  const verb = verbs.find(({ accepts, whyNot }) => accepts && whyNot === null)
+  const reversals = comparison?.listed.flatMap(({ sentence }) => reversalOf(sentence) ?? [])
+  return reversals?.flatMap((each) => (verb?.accepts?.(each) ? each.name : []))
+}
+
 export function gatherFacts(incident: TrackedIncident, whole: IncidentSnapshot, context: ClusterContext): Facts {
   const snapshot = asSeenBy(incident.record, whole)
   const [{ facts: last }, { derivation, moment }] = [incident.record, snapshot]
@@ -240,6 +254,8 @@ export function gatherFacts(incident: TrackedIncident, whole: IncidentSnapshot, 
     refusals: situation ? refusalsIn(situation.cluster) : undefined,
     isReadOnly,
     run: blockingRun(latestRun, offer.verbs, derivation.writes),
+    precedingRun: last?.precedingRun ?? precedingRunOf(incident.record, latestRun),
+    revertible: revertibleIn(incident.record, context),
     symptoms,
     severity: SEVERITIES.findLast((each) => each === last?.severity || severities.includes(each)) ?? 'info',
     ...(severities.length > 0 && { isFiring: true }),

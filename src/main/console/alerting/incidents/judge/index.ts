@@ -15,12 +15,13 @@ export function judge(record: Account): Judgement {
   const { writes, loss, toRepair } = claimEffects(record, chain)
   const effects = { writes: writes.value, lostWrites: loss.value, toRepair: toRepair.value }
   const title = new Claim(titleOf(record, effects), proofsOfTitle(record, chain), judgementMessage('title.unnamed'))
-  const cause = leadingCauseOf(record, effects, chain)
+  const { cause, clues } = leadingCauseOf(record, effects, chain)
   const claims = { title, cause, writes, loss, toRepair }
   return {
     severity: severityOf(record, effects),
     title: title.value,
     cause: cause.value,
+    ...(clues.length > 0 && { clues }),
     ...effects,
     ...(isFaultPresent(record, chain) && { isFaultPresent: true }),
     proofs: mapClaims((claim) => claims[claim].proofs),

@@ -12,7 +12,7 @@ import { alertRuleAdvising, engineRuleAdvising, traitsOf } from '#console/engine
 import { hasLostWrites } from '../failovers'
 import type { Account } from '../account'
 import { memberOf, stillRunningOf, type Effects } from './effects'
-import { revertSetting } from './changed-settings'
+import { undoChange } from './changes'
 import { askHosts, recoverCluster } from './cluster-down'
 import { recoverMajority } from './lost-majority'
 import { replacePrimary, replaceUnfitPrimary, withStartExplained } from './lost-primary'
@@ -261,7 +261,7 @@ const REMEDIES: readonly Choice[] = [
   confirmPrimary,
   isolateCopy,
   releaseLock,
-  revertSetting,
+  undoChange,
   replaceUnfitPrimary,
   removeCause,
   replacePrimary,

@@ -1,26 +1,41 @@
-/** Chooses among the candidates for a cause by the tests that each passes. Pure. */
-import type { JudgedCause } from '#contract/judgement'
-import type { Claim } from './claims'
+/** Ranks the candidates for a cause by the tests that each passes. Pure. */
+import type { JudgedCause, Proof } from '#contract/judgement'
+import { judgementMessage } from '#contract/judgement-messages'
+import { Claim, proof } from './claims'
 
-/** A test that could not be taken is omitted. */
-export interface Tests {
-  /** It began with the symptom. */
-  readonly onset?: boolean
-  /** It is on a member that suffers. */
-  readonly place?: boolean
-  /** It can produce that symptom. */
-  readonly fit?: boolean
-}
+const CLUES_MAX = 3
+const TESTS = ['onset', 'place', 'size', 'fit'] as const
+
+/**
+ * `onset`: it began with the symptom. `place`: it is on a member that suffers. `size`: there is enough of it. `fit`: it
+ * can produce that symptom. A test that could not be taken is undefined.
+ */
+export type Tests = Readonly<Partial<Record<(typeof TESTS)[number], boolean | undefined>>>
 
 export interface Candidate {
   readonly claim: Claim<JudgedCause | null>
   readonly tests: Tests
 }
 
-const passedBy = ({ tests }: Candidate): number => Object.values(tests).filter(Boolean).length
+/** Returns a candidate whose proofs end with the tests that it has passed. */
+export function tested(cause: JudgedCause, seen: Proof, tests: Tests): Candidate {
+  const passed = TESTS.filter((test) => tests[test]).map((test) => judgementMessage(`proof.test.${test}`))
+  return { claim: new Claim(cause, [seen, ...passed.map((each) => proof(cause, null, each))], null), tests }
+}
 
-/** A cause fits, and fails no test: time and place alone are a coincidence. Of equals, the first is taken. */
-export const bestOf = (candidates: readonly Candidate[]): Candidate | undefined =>
-  candidates
-    .filter(({ tests }) => tests.fit === true && !Object.values(tests).includes(false))
-    .toSorted((one, other) => passedBy(other) - passedBy(one))[0]
+const passedBy = ({ tests }: Candidate): number => TESTS.filter((test) => tests[test]).length
+
+/** Time and place alone are a coincidence. */
+const mayBeCause = ({ tests }: Candidate): boolean =>
+  (tests.fit ?? tests.size) === true && TESTS.every((test) => tests[test] !== false)
+
+/** The symptom itself, which takes no test of onset, is no clue. */
+const isClue = ({ tests }: Candidate): boolean => 'onset' in tests && tests.onset !== false && tests.place !== false
+
+/** Of equals, the first is taken. */
+export function ranked(candidates: readonly Candidate[]): { cause: Candidate | undefined; clues: JudgedCause[] } {
+  const sorted = candidates.toSorted((one, other) => passedBy(other) - passedBy(one))
+  const cause = sorted.find(mayBeCause)
+  const clues = sorted.flatMap((each) => (each !== cause && isClue(each) && each.claim.value) || [])
+  return { cause, clues: clues.slice(0, CLUES_MAX) }
+}

@@ -97,6 +97,10 @@ const facts = computed(() => evidence.value?.members.flatMap(savedFacts) ?? [])
           </div>
         </li>
       </ol>
+      <details v-if="incident.judgement.clues?.length" :open="!isExplained" data-testid="clues">
+        <summary>{{ formatMessage({ key: 'field.clues', parameters: {} }) }}</summary>
+        <p v-for="({ sentence }, at) of incident.judgement.clues" :key="at">{{ formatMessage(sentence) }}</p>
+      </details>
       <details v-if="quotations.length > 0" :open="!root?.lineIds.length">
         <summary>{{ tr`New in the logs (${quotations.length})` }}</summary>
         <QuotedLines :lines="quotations" with-detail />
