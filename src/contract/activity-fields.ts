@@ -1,4 +1,5 @@
 /** Words a report of activity for the window and the terminal. A cause is named only with a blocker or a standby. */
+import { extentOf, type Extent } from '#core/activity'
 import { asTranslations, compose, listed, t, type Text, type Translations } from '#core/base'
 import type { ClientName, Stage, Wait } from '#core/observation'
 import { formatBytes, formatCount, formatDuration, formatTimeOfDay } from '#core/observe/messages'
@@ -118,13 +119,33 @@ function holdupText({ holdup, blocker, standbyIds = [], table }: Finding<'slow'>
   return table ? t`waiting for a lock on ${table}` : t`waiting for another client’s locks`
 }
 
+const shareText = (share: number): Translations =>
+  share < 0.01 ? t`Under 1 % of the writes` : t`About ${Math.round(100 * share)} % of the writes`
+
+/** The age of a statement is the engine's own figure, and no estimate. */
+const slowLatency = ({ latencyMs, basis, statements }: Finding<'slow'>): Translations =>
+  latencyText(latencyMs, statements ? 'measured' : basis)
+
+function tookText(finding: Finding<'slow'>, context: Context): Translations {
+  const { client, nodeId, statements, share } = finding
+  const [member, latency] = [memberName(nodeId, context), slowLatency(finding)]
+  const who = (client?.application || client?.user) && clientText(client, context.clients)
+  if (statements === 1)
+    return who ? t`One statement of ${who} on ${member} took ${latency}` : t`One statement on ${member} took ${latency}`
+  if (statements === 2)
+    return who
+      ? t`Two statements of ${who} on ${member} took up to ${latency}`
+      : t`Two statements on ${member} took up to ${latency}`
+  if (share !== undefined)
+    return who
+      ? t`${shareText(share)} on ${member}, those of ${who}, took ${latency}`
+      : t`${shareText(share)} on ${member} took ${latency}`
+  return who ? t`Writes of ${who} on ${member} took ${latency}` : t`Writes on ${member} took ${latency}`
+}
+
 function slowText(finding: Finding<'slow'>, context: Context, clock: Clock): Translations {
-  const { client, nodeId, latencyMs, usualMs, basis, fromMs, toMs, table, plan, holdup } = finding
-  const [member, latency] = [memberName(nodeId, context), latencyText(latencyMs, basis)]
-  const took =
-    client?.application || client?.user
-      ? t`Writes of ${clientText(client, context.clients)} on ${member} took ${latency}`
-      : t`Writes on ${member} took ${latency}`
+  const { usualMs, fromMs, toMs, table, plan, holdup } = finding
+  const took = tookText(finding, context)
   const work = holdup === 'own' ? [table, plan].filter(Boolean).join(', ') : ''
   const phrases = [
     usualMs === undefined ? took : t`${took} instead of ${preciseDuration(usualMs)}`,
@@ -194,8 +215,12 @@ export function wordFinding(finding: ActivityFinding, context: Context, clock: C
   return { kind: finding.kind, text: findingText(finding, context, clock), ...(statement && { statement }) }
 }
 
-function slowTitle({ latencyMs, usualMs, basis }: Finding<'slow'>): Translations {
-  if (!usualMs) return t`Writes were slow: ${latencyText(latencyMs, basis)}`
+function slowTitle(first: Finding<'slow'>, { statements, share }: Extent): Translations {
+  const { latencyMs, usualMs } = first
+  if (statements === 1) return t`One statement was slow: ${slowLatency(first)}`
+  if (statements === 2) return t`Two statements were slow: ${slowLatency(first)}`
+  if (share !== undefined) return t`${shareText(share)} were slow: ${slowLatency(first)}`
+  if (!usualMs) return t`Writes were slow: ${slowLatency(first)}`
   return t`Writes were about ${formatCount(Math.round(Number((latencyMs / usualMs).toPrecision(2))))} times slower`
 }
 
@@ -214,8 +239,8 @@ const isFailure = (finding: ActivityFinding): boolean =>
   finding.kind === 'failing' || (finding.kind === 'follow' && finding.outcome === 'stayed')
 
 export function verdictText(report: ActivityReport): Translations {
-  const slow = report.findings.find((each) => each.kind === 'slow')
-  if (slow) return slowTitle(slow)
+  const slow = report.findings.filter((each) => each.kind === 'slow')
+  if (slow[0]) return slowTitle(slow[0], extentOf(slow))
   if (report.findings.some(isFailure)) return t`Writes of clients were failing`
   if (report.verdict === 'usual') return usualTitle(report)
   if (report.verdict === 'no-writes') return t`No writes were counted`

@@ -21,8 +21,12 @@ export interface CaughtWrites extends Work {
   readonly polls: number
   /** A write that several polls caught counts once. */
   readonly count: number
+  /** How many of them began before the bucket. */
+  readonly carried?: number
   /** The median, scaled by `ageScaleOf`. */
   readonly ageMs: number
+  /** The highest age that the engine gave. Omitted unless that was slow, and by earlier releases. */
+  readonly oldestMs?: number
 }
 
 export interface ClientBucket extends ClientName {
@@ -53,8 +57,10 @@ export interface ActivityBucket extends Pick<ActivitySample, 'timed' | 'standbyI
 interface Catches {
   polls: number
   count: number
-  lastPoll: number
-  startMs: number
+  carried: number
+  /** The writes that began earlier have been counted. */
+  countedUntilMs: number
+  oldestMs: number
   readonly agesMs: number[]
   work: Work
 }
@@ -76,6 +82,11 @@ export const sumOfTimed = (one: TimedWrites | undefined, other: TimedWrites): Ti
   }),
 })
 
+/** Counts the writes of successive buckets, and one that spans several of them once. */
+export const countOf = (caught: readonly CaughtWrites[]): number =>
+  sumOf(caught, ({ count }) => count) -
+  sumOf(caught.slice(1), ({ ageMs, carried = Number(ageMs >= BUCKET_MS) }) => carried)
+
 /**
  * A sample lists only a client's oldest writes, which are near their end. Returns the factor that turns their median
  * age into that of all its writes in progress, if those began at even intervals.
@@ -94,10 +105,35 @@ function holdupOf({ wait, blocker, isTableLock, isBehindCommit }: WriteInProgres
   return wait === 'lock' && isOfAnother ? 'lock' : 'own'
 }
 
+const noCatches = (): Catches => ({
+  polls: 0,
+  count: 0,
+  carried: 0,
+  countedUntilMs: -Infinity,
+  oldestMs: 0,
+  agesMs: [],
+  work: {},
+})
+
+function addAge(own: Catches, write: WriteInProgress, ageScale: number): void {
+  const { ageMs } = write
+  if (ageMs >= ACTIVITY_LIMITS.slowWriteMs)
+    own.work = ageMs >= own.oldestMs ? { ...own.work, ...boundedWork(write) } : { ...boundedWork(write), ...own.work }
+  own.oldestMs = Math.max(own.oldestMs, ageMs)
+  own.agesMs.push(Math.max(0, ageScale * ageMs))
+}
+
 function bucketOfTally({ catches, addresses, active, ...client }: Tally, polls: number): ClientBucket {
-  const caught = [...(catches ?? [])].map(([holdup, { agesMs, work, ...counts }]): [Holdup, CaughtWrites] => [
+  const caught = [...(catches ?? [])].map(([holdup, own]): [Holdup, CaughtWrites] => [
     holdup,
-    { polls: counts.polls, count: counts.count, ageMs: rounded(median(agesMs)), ...work },
+    {
+      polls: own.polls,
+      count: own.count,
+      ...(own.carried > 0 && { carried: own.carried }),
+      ageMs: rounded(median(own.agesMs)),
+      ...(own.oldestMs >= ACTIVITY_LIMITS.slowWriteMs && { oldestMs: Math.round(own.oldestMs) }),
+      ...own.work,
+    },
   ])
   return {
     ...client,
@@ -182,24 +218,22 @@ export class OpenBucket {
       tally.writing = { fromMs, toMs: atMs, sessions: Math.max(sessions, writers) }
     }
     const ageScale = ageScaleOf(client)
-    for (const write of writes.slice(0, ACTIVITY_LIMITS.writes)) this.#catch(tally, write, atMs, ageScale)
+    const byHoldup = Map.groupBy(writes.slice(0, ACTIVITY_LIMITS.writes), (write) => holdupOf(write, tally))
+    for (const [holdup, listed] of byHoldup) {
+      const own = (tally.catches ??= new Map<Holdup, Catches>()).get(holdup) ?? noCatches()
+      tally.catches.set(holdup, own)
+      this.#count(own, listed, atMs, writes.length < ACTIVITY_LIMITS.writes)
+      for (const write of listed) addAge(own, write, ageScale)
+    }
   }
 
-  #catch(tally: Tally, write: WriteInProgress, atMs: number, ageScale: number): void {
-    const holdup = holdupOf(write, tally)
-    const catches = (tally.catches ??= new Map<Holdup, Catches>())
-    const own = catches.get(holdup) ?? { polls: 0, count: 0, lastPoll: 0, startMs: -Infinity, agesMs: [], work: {} }
-    catches.set(holdup, own)
-    const { ageMs } = write
-    if (ageMs >= ACTIVITY_LIMITS.slowWriteMs)
-      own.work = own.agesMs.every((each) => each <= ageScale * ageMs)
-        ? { ...own.work, ...boundedWork(write) }
-        : { ...boundedWork(write), ...own.work }
-    own.agesMs.push(Math.max(0, ageScale * ageMs))
-    if (own.lastPoll !== this.#polls) own.polls += 1
-    own.lastPoll = this.#polls
-    if (atMs - ageMs - own.startMs < SAME_START_MS) return
-    own.count += 1
-    own.startMs = atMs - ageMs
+  /** `isComplete`: the poll has listed all writes in progress, so later ones need not tell them apart by their age. */
+  #count(own: Catches, listed: readonly WriteInProgress[], atMs: number, isComplete: boolean): void {
+    const startsMs = listed.map(({ ageMs }) => atMs - ageMs)
+    const fresh = startsMs.filter((startMs) => startMs > own.countedUntilMs)
+    own.polls += 1
+    own.count = Math.max(own.count + fresh.length, listed.length)
+    own.carried += fresh.filter((startMs) => startMs < this.#about.fromMs).length
+    own.countedUntilMs = isComplete ? atMs : Math.max(own.countedUntilMs, Math.max(...startsMs) + SAME_START_MS)
   }
 }

@@ -1,6 +1,6 @@
 /** Sums up a member's buckets in one, for the totals of a period and for the charts of a long one. */
 import { ACTIVITY_LIMITS, WAITS, type TimedWrites } from '../observation'
-import { HOLDUPS, sumOfTimed, type ActivityBucket, type CaughtWrites, type ClientBucket } from './bucket'
+import { countOf, HOLDUPS, sumOfTimed, type ActivityBucket, type CaughtWrites, type ClientBucket } from './bucket'
 import { clientKey } from './names'
 import { median, rounded, sumOf } from './numbers'
 
@@ -24,12 +24,18 @@ function timedOf(parts: readonly { readonly timed?: TimedWrites }[]): { timed?: 
   return all.length === 0 ? {} : { timed: all.reduce(sumOfTimed) }
 }
 
-const mergedCatches = (all: readonly CaughtWrites[]): CaughtWrites => ({
-  ...all.reduce((oldest, each) => (each.ageMs > oldest.ageMs ? each : oldest)),
-  polls: sumOf(all, ({ polls }) => polls),
-  count: sumOf(all, ({ count }) => count),
-  ageMs: median(all.map(({ ageMs }) => ageMs)),
-})
+function mergedCatches(all: readonly CaughtWrites[]): CaughtWrites {
+  const { carried: _own, ...oldest } = all.reduce((one, other) =>
+    (other.oldestMs ?? other.ageMs) > (one.oldestMs ?? one.ageMs) ? other : one,
+  )
+  return {
+    ...oldest,
+    polls: sumOf(all, ({ polls }) => polls),
+    count: countOf(all),
+    carried: all[0]?.carried ?? 0,
+    ageMs: median(all.map(({ ageMs }) => ageMs)),
+  }
+}
 
 function mergedClient(parts: readonly Part[], polls: number): ClientBucket {
   const clients = parts.map(({ client }) => client)

@@ -1,7 +1,7 @@
 /** Judges from a cluster's latest buckets whether writes keep being slow. */
 import { ACTIVITY_LIMITS, type ActivitySample, type ClientWrites, type SlowWrites } from '../observation'
 import { ageScaleOf, BUCKET_MS, type ActivityBucket } from './bucket'
-import { isBaseline, slownessIn } from './slowness'
+import { extentOf, isBaseline, slownessIn } from './slowness'
 
 /** A slowdown begins once each of this many buckets shows it, and ends once none does. */
 const WINDOW_BUCKETS = 3
@@ -69,6 +69,7 @@ export class SlowWatch {
         holdup,
         sinceMs,
         latencyMs,
+        ...extentOf(slowdowns.filter((each) => each.nodeId === nodeId && each.holdup === holdup)),
         ...(usualMs && { usualMs }),
         ...(standbyIds && { standbyIds }),
       })

@@ -3,7 +3,7 @@ import type { ClientName } from '../observation'
 import { BUCKET_MS, type ActivityBucket } from './bucket'
 import { clientKey } from './names'
 import { median } from './numbers'
-import { SLOW_MS, slownessIn, type Slowness } from './slowness'
+import { SLOW_MS, slownessIn, statementsIn, type Slowness } from './slowness'
 
 const WINDOW_MS = 3 * BUCKET_MS
 /** A window is compared with this many earlier buckets in which writes were not slow. */
@@ -61,10 +61,26 @@ export function joinedSlowdowns(parts: readonly Slowdown[]): Slowdown[] {
       runs.push(begun)
     }
   }
-  return runs.map((run) => ({
-    ...run.reduce((earlier, later) => ({ ...later, ...earlier, toMs: later.toMs })),
-    latencyMs: median(run.map(({ latencyMs }) => latencyMs)),
-  }))
+  return runs.map((run) => {
+    const { statements, share, ...joined } = run.reduce((earlier, later) => ({
+      ...later,
+      ...earlier,
+      toMs: later.toMs,
+    }))
+    return {
+      ...joined,
+      latencyMs: median(run.map(({ latencyMs }) => latencyMs)),
+      ...(statements && run.length === 1 && { statements }),
+      ...(share && run.every((each) => each.share) && { share: median(run.map((each) => each.share ?? 0)) }),
+    }
+  })
+}
+
+/** A long statement spans windows, and may end too early in the next for that one to be slow. */
+function withWholeStatements(slowdown: Slowdown, buckets: readonly ActivityBucket[]): Slowdown {
+  const { nodeId, fromMs, toMs } = slowdown
+  const own = buckets.filter((each) => each.nodeId === nodeId && each.fromMs >= fromMs && each.fromMs <= toMs)
+  return { ...slowdown, ...(slowdown.basis === 'sampled' && statementsIn(own, slowdown)) }
 }
 
 const ofWriters = (buckets: readonly ActivityBucket[]): ActivityBucket[] =>
@@ -82,11 +98,12 @@ function withRegulars(buckets: readonly ActivityBucket[]): ActivityBucket[] {
 
 /** Both lists may hold the buckets of any members. */
 export function slowdownsIn(period: readonly ActivityBucket[], before: readonly ActivityBucket[]): Slowdown[] {
+  const buckets = ofWriters(period)
   const baseline: ActivityBucket[] = []
   slowWindows(ofWriters(before), baseline)
   // No window shows a slowdown that came on gradually.
-  const throughout = period.some(mayBeSlow) ? slowIn(withRegulars(ofWriters(period)), baseline) : []
-  const stretches = joinedSlowdowns(slowWindows(ofWriters(period), baseline))
+  const throughout = period.some(mayBeSlow) ? slowIn(withRegulars(buckets), baseline) : []
+  const stretches = joinedSlowdowns(slowWindows(buckets, baseline)).map((each) => withWholeStatements(each, buckets))
   const known = new Set(stretches.map(keyOf))
   return [...stretches, ...throughout.filter((each) => !known.has(keyOf(each)))]
 }

@@ -1,5 +1,14 @@
 import { describe, expect, test } from 'vitest'
-import { BUCKET_MS, latencyIn, OpenBucket, slownessIn, type ActivityBucket } from '.'
+import {
+  BUCKET_MS,
+  countOf,
+  latencyIn,
+  mergedBucket,
+  OpenBucket,
+  slowdownsIn,
+  slownessIn,
+  type ActivityBucket,
+} from '.'
 import { ACTIVITY_LIMITS, type WriteInProgress } from '../observation'
 import { SlowWatch } from './slow-watch'
 
@@ -127,4 +136,56 @@ test.each([
   const watch = new SlowWatch()
   watch.judge(buckets)
   expect(watch.verdictOn('n1')?.slow?.holdup).toBe(holdup)
+})
+
+/** Statements wait from 3 s on, beside 20 writes a second. Every third reply to a poll is late. */
+function waitingFor(waitMs: number, statements = 1): ActivityBucket[] {
+  return Array.from({ length: 12 }, (_, index) => {
+    const bucket = new OpenBucket('n1', index * BUCKET_MS, true)
+    bucket.addWrites(200, BUCKET_MS)
+    for (let poll = 0; poll < 20; poll += 1) {
+      const ageMs = index * BUCKET_MS + 500 * poll - 3_000
+      const writers = ageMs > 0 && ageMs <= waitMs ? statements : 0
+      const writes = Array<WriteInProgress>(writers).fill({ wait: 'lock', isTableLock: true, ageMs })
+      const client = { ...SHOP, connections: 9, writers, active: { lock: writers }, writes }
+      bucket.add({ clients: [client] }, ageMs + 3_000 + (poll % 3 === 2 ? 400 : 0))
+    }
+    return bucket.close()
+  })
+}
+
+test.each([12_000, 45_000, 59_000, 106_000])('one statement that waits for %i ms has that age everywhere', (waitMs) => {
+  const buckets = waitingFor(waitMs)
+  expect(slowdownsIn(buckets, [])).toMatchObject([{ statements: 1, latencyMs: waitMs }])
+  expect([latencyIn(buckets)?.latencyMs, latencyIn([mergedBucket(buckets)])?.latencyMs]).toEqual([waitMs, waitMs])
+})
+
+test('two writes that rare polls have caught once each may stand for many', () => {
+  const buckets = [0, BUCKET_MS].map((atMs) => {
+    const bucket = new OpenBucket('n1', atMs, true)
+    const writes = [{ wait: 'lock', isTableLock: true, ageMs: 900 }] as const
+    bucket.add({ clients: [{ ...SHOP, connections: 1, writers: 1, writes }] }, atMs + 5_000)
+    return bucket.close()
+  })
+  expect(slowdownsIn(buckets, []).map(({ statements }) => statements)).toEqual([undefined])
+})
+
+test.each([1, 2, 5])('%i statements that wait through several buckets count once each', (statements) => {
+  const buckets = waitingFor(45_000, statements)
+  const halves = [buckets.slice(0, 2), buckets.slice(2)].map(mergedBucket)
+  for (const each of [buckets, halves])
+    expect(countOf(each.flatMap(({ clients }) => clients[0]?.caught?.lock ?? []))).toBe(statements)
+  expect(slowdownsIn(buckets, [])[0]?.latencyMs).toBeLessThanOrEqual(45_000)
+})
+
+test.each([
+  [1_500, 20, 2 / 22],
+  [200, 100, 15 / 115],
+  [1_500, 0, undefined],
+])('three workers take %i ms, beside %i other writes a second', (ms, othersPerSecond, share) => {
+  const workers = (ownMs: number): Load => ({ sessions: 3, stages: [{ wait: 'cpu', ms: ownMs }], pauseMs: ms - ownMs })
+  const watch = new SlowWatch()
+  watch.judge([...bucketsOf(workers(5), 6, 0, othersPerSecond), ...bucketsOf(workers(ms), 3, 60_000, othersPerSecond)])
+  const { slow } = watch.verdictOn('n1') ?? {}
+  expect([slow?.holdup, slow?.statements, slow?.share]).toEqual(['own', undefined, share && expect.closeTo(share, 1)])
 })

@@ -1,6 +1,14 @@
 /** Whether writes were slower in one period than in the time before, and what they waited for. */
 import { WAITS, type ClientName, type TimedWrites, type Wait, type Work } from '../observation'
-import { BUCKET_MS, HOLDUPS, type ActivityBucket, type CaughtWrites, type ClientBucket, type Holdup } from './bucket'
+import {
+  BUCKET_MS,
+  countOf,
+  HOLDUPS,
+  type ActivityBucket,
+  type CaughtWrites,
+  type ClientBucket,
+  type Holdup,
+} from './bucket'
 import { clientKey } from './names'
 import { median, rounded, sumOf } from './numbers'
 
@@ -20,10 +28,20 @@ const NEVER_USUAL_MS = 400
 const WRITES_MIN = 3
 /** Other writes go on if they keep this rate, and this share of their earlier one. */
 const OTHERS = { perSecond: 1, share: 0.75 } as const
+/** From this share on, the slow writes stand for those of the member. */
+const MOST_SHARE = 0.5
 /** Polls do not resolve a faster confirmation by a standby. */
 const CONFIRM_MS_MIN = 1
 
-export interface Slowness extends Work {
+/** How many of a member's writes are slow. Without either, most of them are, or it is not known. */
+export interface Extent {
+  /** Only one or two. The latency is then the age of the older, as the engine last gave it. */
+  readonly statements?: number
+  /** An estimate, while the other writes go on. */
+  readonly share?: number
+}
+
+export interface Slowness extends Work, Extent {
   readonly holdup: Holdup
   readonly nodeId: string
   /** `sampled`: twice the median age of the writes that polls caught. `measured`: the engine's own mean. */
@@ -64,10 +82,35 @@ export const isBaseline = (buckets: readonly ActivityBucket[]): boolean =>
 const clientIn = ({ clients }: ActivityBucket, name: ClientName): ClientBucket | undefined =>
   clients.find((each) => clientKey(each) === clientKey(name))
 
-/** A write is caught halfway through, on average. One that spans buckets is followed to its end. */
+const pollsOf = (caught: readonly CaughtWrites[]): number => sumOf(caught, ({ polls }) => polls)
+
+/** Only a statement or two, which polls have followed. One that a single poll has caught may stand for many. */
+const areStatements = (caught: readonly CaughtWrites[]): boolean =>
+  countOf(caught) < WRITES_MIN && pollsOf(caught) >= 2 * countOf(caught)
+
+/** A write is caught halfway through, on average, but is never taken for older than any was seen. */
 function sampledMs(caught: readonly CaughtWrites[]): number {
-  const agesMs = caught.map(({ ageMs }) => ageMs)
-  return rounded(Math.min(2 * median(agesMs), Math.max(...agesMs) + BUCKET_MS / 2))
+  const oldestMs = Math.max(...caught.map((each) => each.oldestMs ?? each.ageMs + Math.min(each.ageMs, BUCKET_MS / 2)))
+  if (areStatements(caught)) return oldestMs
+  return Math.min(oldestMs, rounded(2 * median(caught.map(({ ageMs }) => ageMs))))
+}
+
+/** Of several findings together. */
+export function extentOf(all: readonly Extent[]): Extent {
+  const statements = sumOf(all, (each) => each.statements ?? Infinity)
+  const share = sumOf(all, (each) => each.share ?? Infinity)
+  return { ...(statements < WRITES_MIN && { statements }), ...(share < MOST_SHARE && { share: rounded(share) }) }
+}
+
+/** Follows a client's statement or two through these buckets. Null if there were more, or none. */
+export function statementsIn(
+  buckets: readonly ActivityBucket[],
+  { client, holdup }: Pick<Slowness, 'client' | 'holdup'>,
+): (Required<Pick<Slowness, 'statements' | 'latencyMs'>> & { readonly toMs: number }) | null {
+  const seen = seenIn(buckets, (bucket) => client && clientIn(bucket, client)?.caught?.[holdup])
+  const [caught, last] = [seen.map(({ value }) => value), seen.at(-1)]
+  if (last === undefined || !areStatements(caught)) return null
+  return { statements: countOf(caught), latencyMs: sampledMs(caught), toMs: last.bucket.fromMs + BUCKET_MS }
 }
 
 const meanMs = (timed: readonly TimedWrites[]): number =>
@@ -79,10 +122,12 @@ export function latencyIn(buckets: readonly ActivityBucket[]): Pick<Slowness, 'b
   const timed = ofWriters.flatMap(({ timed: own }) => own ?? [])
   if (timed.length > 0) return { basis: 'measured', latencyMs: meanMs(timed) }
   const clients = ofWriters.flatMap((each) => each.clients)
-  const caught = clients.flatMap((each) => Object.values(each.caught ?? {}))
-  let half = sumOf(caught, ({ count }) => count) / 2
-  const middle = caught.sort((one, other) => one.ageMs - other.ageMs).find(({ count }) => (half -= count) < 0)
-  if (middle) return { basis: 'sampled', latencyMs: sampledMs([middle]) }
+  const groups = [...Map.groupBy(clients, clientKey).values()]
+    .flatMap((own) => HOLDUPS.map((holdup) => own.flatMap(({ caught }) => caught?.[holdup] ?? [])))
+    .flatMap((caught) => (caught.length > 0 ? { count: countOf(caught), latencyMs: sampledMs(caught) } : []))
+  let half = sumOf(groups, ({ count }) => count) / 2
+  const middle = groups.sort((one, other) => one.latencyMs - other.latencyMs).find(({ count }) => (half -= count) < 0)
+  if (middle) return { basis: 'sampled', latencyMs: middle.latencyMs }
   const ofClients = clients.flatMap(({ timed: own }) => own ?? [])
   return ofClients.length > 0 ? { basis: 'measured', latencyMs: meanMs(ofClients) } : null
 }
@@ -103,21 +148,33 @@ function mayHaveWritten(name: ClientName, before: readonly ActivityBucket[]): bo
 /** The details of the oldest writes prevail. */
 function workOf(caught: readonly CaughtWrites[]): Work {
   const all = Object.assign({}, ...caught.toSorted((one, other) => one.ageMs - other.ageMs)) as CaughtWrites
-  const { polls: _polls, count: _count, ageMs: _ageMs, ...work } = all
+  const { polls: _polls, count: _count, carried: _carried, ageMs: _ageMs, oldestMs: _oldestMs, ...work } = all
   return work
 }
 
 const shareOf = (caught: readonly CaughtWrites[], buckets: readonly ActivityBucket[]): number =>
-  sumOf(caught, ({ polls }) => polls) / sumOf(buckets, ({ polls }) => polls)
-
-/** A write that is older than its bucket has been counted in an earlier one. */
-const newWritesIn = ({ count, ageMs }: CaughtWrites): number => (ageMs < BUCKET_MS ? count : count - 1)
+  pollsOf(caught) / sumOf(buckets, ({ polls }) => polls)
 
 const rateIn = (buckets: readonly ActivityBucket[]): number =>
   median(buckets.flatMap(({ writesPerSecond }) => writesPerSecond ?? []))
 
 const haveOthersGoneOn = (period: readonly ActivityBucket[], before: readonly ActivityBucket[]): boolean =>
   rateIn(period) >= Math.max(OTHERS.perSecond, OTHERS.share * rateIn(before))
+
+/**
+ * The share of the member's writes that a client's slow ones make up. Polls miss brief writes, whose number follows
+ * from the sessions that they keep busy, by Little's law.
+ */
+function slowShareIn(seen: readonly Seen<CaughtWrites>[], name: ClientName, holdup: Holdup): number {
+  const [buckets, caught] = [seen.map(({ bucket }) => bucket), seen.map(({ value }) => value)]
+  const busyMs = sumOf(buckets, (bucket) => {
+    const { active = {}, writing } = clientIn(bucket, name) ?? {}
+    const sessions = sumOf(holdup === 'lock' ? [holdup] : WAITS, (wait) => active[wait] ?? 0)
+    return BUCKET_MS * Math.min(sessions, writing?.sessions ?? sessions)
+  })
+  const slow = Math.max(countOf(caught), busyMs / Math.max(1, sampledMs(caught)))
+  return slow / sumOf(buckets, ({ writesPerSecond = 0 }) => (writesPerSecond * BUCKET_MS) / 1_000)
+}
 
 /** The mean time for which a commit waits for standbys, by Little's law. Undefined if writes were not counted. */
 function confirmMsIn(buckets: readonly ActivityBucket[]): number | undefined {
@@ -161,7 +218,8 @@ function sampledSlowness(
   const seen = seenIn(period, (bucket) => clientIn(bucket, name)?.caught?.[holdup])
   const caught = seen.map(({ value }) => value)
   if (caught.length === 0 || shareOf(caught, period) < SHARE_MIN[holdup]) return null
-  const areFew = sumOf(caught, newWritesIn) < WRITES_MIN
+  // The writes that a poll or two catch together may be one hiccup.
+  const areFew = Math.min(countOf(caught), pollsOf(caught)) < WRITES_MIN
   if (holdup === 'own' && (areFew || !mayHaveWritten(name, before))) return null
   // Every client's commits wait for the same standbys.
   const waiterIn = (bucket: ActivityBucket): ClientBucket | undefined =>
@@ -179,12 +237,19 @@ function sampledSlowness(
     shareOf(caught, period) >= FACTOR.own * shareOf(earlier, before) && rateIn(period) <= rateIn(before)
   const isSlower = latencyMs >= FACTOR[holdup] * (comparedMs ?? 0) || (holdup === 'own' && isMoreOften)
   if (before.length < BASELINE_MIN ? latencyMs < NEVER_USUAL_MS : !isSlower) return null
+  const isPartial = (holdup === 'lock' || holdup === 'own') && haveOthersGoneOn(period, before)
   return {
     ...slownessOf(seen, holdup === 'queue' && areStandbysSlower(period, before) ? 'standby' : holdup),
     ...workOf(caught),
     client: { application: name.application, user: name.user },
     basis: 'sampled',
     latencyMs,
+    ...extentOf([
+      {
+        ...(areStatements(caught) && { statements: countOf(caught) }),
+        ...(isPartial && { share: slowShareIn(seen, name, holdup) }),
+      },
+    ]),
     ...(areFew && haveOthersGoneOn(period, before) && { isIsolated: true }),
     ...(usualMs !== undefined && usualMs <= latencyMs / FACTOR[holdup] && { usualMs }),
   }

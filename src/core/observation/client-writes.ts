@@ -73,6 +73,9 @@ export interface SlowWrites {
   /** An estimate. */
   readonly latencyMs: number
   readonly usualMs?: number
+  /** Only this many statements are slow, or only this share of the member's writes. */
+  readonly statements?: number
+  readonly share?: number
   readonly standbyIds?: readonly string[]
 }
 

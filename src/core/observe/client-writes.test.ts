@@ -63,6 +63,15 @@ test('a latency is rounded, and not cut off', () => {
   expect(renderMessage(sentence)).toContain('about 2 s')
 })
 
+test.each([
+  [{ holdup: 'lock', statements: 1, latencyMs: 45_700 }, 'One statement on n2 has waited 45 s for'],
+  [{ holdup: 'lock', share: 0.2 }, 'About 20 % of the writes to n2 wait for'],
+  [{ holdup: 'own', share: 0.091 }, 'About 9 % of the writes to n2 are slow'],
+] as const)('%j says how many writes suffer', (slow, text) => {
+  const { issues } = seen({ slow: { ...SLOW, ...slow } })
+  expect(issues.map(({ sentence }) => renderMessage(sentence))).toContainEqual(expect.stringContaining(text))
+})
+
 test('a collapse without errors changes the headline, and raises no issue', () => {
   const derivation = seen({ silence: { sinceMs: NOW - 60_000, earlierPerSecond: 40 } })
   expect(derivation).toMatchObject({ writes: 'accepted', need: 'well' })

@@ -1,5 +1,5 @@
 /** The issue of writes that keep being slow. They succeed, so it is never critical. */
-import type { NodeObservation } from '../observation'
+import type { NodeObservation, SlowWrites } from '../observation'
 import { formatNames, message } from './message-builders'
 import type { ClusterDerivation, HealthIssue, Thresholds } from './types'
 
@@ -11,6 +11,13 @@ export const isSlowness = (code: string): boolean => code === WRITES_SLOW || cod
 /** A duration is shown without its fraction of a second, which would make 1.9 s "about 1 s". */
 const shown = (ms: number): number => (ms < 1_000 ? Math.ceil(ms) : 1_000 * Math.round(ms / 1_000))
 
+/** Which writes the sentence speaks of, as the end of its key. */
+function subjectOf({ holdup, statements, share }: SlowWrites, namesStandbys: boolean): string {
+  if (holdup === 'standby') return namesStandbys ? '.standby' : '.unnamed'
+  if (holdup === 'lock' && statements === 1) return '.one'
+  return (holdup === 'own' ? '' : `.${holdup}`) + (share === undefined ? '' : '.share')
+}
+
 export function slowIssuesOf(
   { clusterId, nodeId, name, clientWrites, progress }: NodeObservation,
   { topology }: ClusterDerivation,
@@ -18,7 +25,7 @@ export function slowIssuesOf(
 ): HealthIssue[] {
   // Writes that wait for long have an issue of their own.
   if (clientWrites?.slow === undefined || progress?.findings?.some(({ count, stops }) => count ?? stops)) return []
-  const { holdup, latencyMs, usualMs, standbyIds = [] } = clientWrites.slow
+  const { holdup, latencyMs, usualMs, statements, share, standbyIds = [] } = clientWrites.slow
   const limit = holdup === 'own' ? slowWriteMs : slowWaitMs
   if (latencyMs < limit) return []
   const code = holdup === 'own' ? 'writes-slower' : WRITES_SLOW
@@ -32,10 +39,11 @@ export function slowIssuesOf(
       clusterId,
       nodeId,
       by: [nodeId],
-      sentence: message(holdup === 'standby' && standbys.length === 0 ? `issue.${code}.unnamed` : `issue.${topic}`, {
+      sentence: message(`issue.${code}${subjectOf(clientWrites.slow, standbys.length > 0)}`, {
         name,
         speedKey: `write-speed.${usualMs === undefined ? 'plain' : 'compared'}`,
-        latencyMs: shown(latencyMs),
+        latencyMs: statements ? Math.floor(latencyMs) : shown(latencyMs),
+        ...(share !== undefined && { percent: Math.max(1, Math.round(100 * share)) }),
         ...(usualMs !== undefined && { usualMs: shown(usualMs) }),
         ...(standbys.length > 0 && { standbys: formatNames(standbys) }),
       }),

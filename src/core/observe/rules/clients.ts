@@ -72,6 +72,8 @@ export const CLIENT_RULES = [
     description: t`Writes keep waiting for a standby, for another client’s lock or behind other commits, and take longer than usual and than the threshold.`,
     messages: {
       'issue.writes-slow.lock': t`Writes to {name} keep waiting for another client’s locks, and take {speedKey}.`,
+      'issue.writes-slow.lock.share': t`About {percent} % of the writes to {name} wait for another client’s locks, and take {speedKey}.`,
+      'issue.writes-slow.one': t`One statement on {name} has waited {latencyMs} for another client’s locks.`,
       'issue.writes-slow.queue': t`Writes to {name} keep waiting for locks that other commits hold, and take {speedKey}.`,
       'issue.writes-slow.standby': t`Writes to {name} keep waiting for {standbys} to confirm them, and take {speedKey}.`,
       'issue.writes-slow.unnamed': t`Writes to {name} keep waiting for a standby to confirm them, and take {speedKey}.`,
@@ -100,6 +102,7 @@ export const CLIENT_RULES = [
     description: t`Writes take ten times as long as before and longer than the threshold, without waiting for a standby or another client.`,
     messages: {
       'issue.writes-slower': t`Writes to {name} have slowed down, and take {speedKey}.`,
+      'issue.writes-slower.share': t`About {percent} % of the writes to {name} are slow, and take {speedKey}.`,
       'cause.writes-slower': CAUSE_NOT_SHOWN,
       'advice.writes-slower': t`Activity shows the client and its statement. Look for a lost index, a new release, or a busy disk.`,
     },

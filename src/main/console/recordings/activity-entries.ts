@@ -25,8 +25,18 @@ function pseudonyms(): Pseudonym {
 function unnamedClient(client: ClientBucket, pseudonym: Pseudonym): ClientBucket {
   const { connections, active, writing, timed } = client
   const caught = Object.entries(client.caught ?? {}).map(
-    ([holdup, { polls, count, ageMs, blocker }]) =>
-      [holdup, { polls, count, ageMs, ...(blocker && { blocker: pseudonym(blocker) }) }] as const,
+    ([holdup, { polls, count, carried, ageMs, oldestMs, blocker }]) =>
+      [
+        holdup,
+        {
+          polls,
+          count,
+          ageMs,
+          ...(carried && { carried }),
+          ...(oldestMs && { oldestMs }),
+          ...(blocker && { blocker: pseudonym(blocker) }),
+        },
+      ] as const,
   )
   return {
     ...pseudonym(client),

@@ -37,7 +37,17 @@ const clientOf = (name: Text) =>
     active: v.record(v.picklist(WAITS), amount),
     writing: v.exactOptional(v.object({ fromMs: amount, toMs: amount, sessions: amount })),
     caught: v.exactOptional(
-      v.record(v.picklist(HOLDUPS), v.object({ polls: amount, count: amount, ageMs: amount, ...workOf(name) })),
+      v.record(
+        v.picklist(HOLDUPS),
+        v.object({
+          polls: amount,
+          count: amount,
+          carried: v.exactOptional(amount),
+          ageMs: amount,
+          oldestMs: v.exactOptional(amount),
+          ...workOf(name),
+        }),
+      ),
     ),
     timed,
   })
@@ -69,6 +79,8 @@ const digestSchema = v.object({
       basis: v.picklist(['sampled', 'measured']),
       latencyMs: amount,
       usualMs: v.exactOptional(amount),
+      statements: v.exactOptional(amount),
+      share: v.exactOptional(amount),
       client: v.exactOptional(v.object({ application: redacted, user: redacted })),
       standbyIds: v.exactOptional(few(text)),
       fromMs: amount,

@@ -7,7 +7,14 @@ import { toJson, UNIT_MS } from '#core/base'
 import type { Sample } from '#core/observe'
 import { leader } from '#core/observe/cluster.fixture'
 import type { History } from '../../clusters/history'
-import { BLOCK_START as START, blocked, BLOCKER, bucketsFrom, calm } from '../../clusters/history/activity.fixture'
+import {
+  BLOCK_START as START,
+  blocked,
+  BLOCKER,
+  bucketsFrom,
+  calm,
+  writer,
+} from '../../clusters/history/activity.fixture'
 import { createTempHistory, type TempHistory } from '../../clusters/history/recorded.fixture'
 import { METRICS } from '../../engines/drivers/postgres/metrics'
 import { activityReader } from './handlers'
@@ -115,6 +122,22 @@ test.each([
   expect(findings.filter(({ kind }) => kind === 'slow')).toMatchObject([{ fromMs: slowAtMs, toMs: slowAtMs + 40_000 }])
   expect([Math.round(writesPerSecond.now / 10), observedMs]).toEqual([40, forMs - 10 * MIN])
   expect(series.lag.map(({ nodeId, points }) => [nodeId, Math.max(...points)])).toEqual([['n2', 38]])
+})
+
+test.each([
+  ['one statement', { count: 1, carried: 1, oldestMs: 45_000 }, 'One statement was slow: 45 s', 1],
+  ['a few workers', { count: 400, oldestMs: 240 }, 'About 10 % of the writes were slow: about 240 ms', 2_400],
+])('the wait of %s is not that of the member’s writes', async (_name, figures, title, blocks) => {
+  const waiting = (atMs: number): ActivityBucket => {
+    const lock = { polls: 20, ageMs: figures.oldestMs / 2, blocker: BLOCKER, ...figures }
+    const job = writer('cleanup', atMs, { active: { lock: 0.7 }, caught: { lock } })
+    return calm(atMs, { clients: [job, writer(BLOCKER.application, atMs, { user: BLOCKER.user })] })
+  }
+  record(bucketsFrom(START, 10 * MIN), bucketsFrom(FROM, MIN, waiting))
+  const named = await report()
+  expect([named, withoutNames(named)].map((each) => activityFields(each).title.en)).toEqual([title, title])
+  expect(activityFields(named).lead?.text.en).toMatch(new RegExp(`^${title.slice(0, 10)}.*cleanup.*nightly-import`))
+  expect(named.clients.map((each) => each.blocks)).toEqual([0, blocks])
 })
 
 test('a slowdown ends with the period, although its last bucket has only begun', async () => {

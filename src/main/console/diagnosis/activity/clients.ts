@@ -1,6 +1,6 @@
 /** The table of a period's clients, and the writers that came and went. */
 import type { ActivityFinding, ClientRow } from '#contract/activity'
-import { BUCKET_MS, clientKey, mergedBucket, sumOf, weightOf, type MergedBucket } from '#core/activity'
+import { BUCKET_MS, clientKey, countOf, mergedBucket, sumOf, weightOf, type MergedBucket } from '#core/activity'
 import type { ClientName } from '#core/observation'
 import { byRole } from '../../clusters/history/activity-digest'
 import { lengthOf, type Period, type SlowFinding } from './period'
@@ -17,9 +17,11 @@ const endOf = (bucket: MergedBucket): number => bucket.fromMs + BUCKET_MS * weig
 /** By the key of the client that held the lock. */
 function blockedWrites(buckets: readonly MergedBucket[]): Map<string, number> {
   const counts = new Map<string, number>()
-  for (const { caught } of buckets.flatMap(({ clients }) => clients)) {
-    const { blocker, count = 0 } = caught?.lock ?? {}
-    if (blocker) counts.set(clientKey(blocker), (counts.get(clientKey(blocker)) ?? 0) + count)
+  const waiters = buckets.flatMap(({ clients }) => clients).filter(({ caught }) => caught?.lock?.blocker)
+  for (const own of Map.groupBy(waiters, clientKey).values()) {
+    const waits = own.flatMap(({ caught }) => caught?.lock ?? [])
+    for (const [key, behind] of Map.groupBy(waits, ({ blocker }) => blocker && clientKey(blocker)))
+      if (key) counts.set(key, (counts.get(key) ?? 0) + countOf(behind))
   }
   return counts
 }

@@ -6,9 +6,12 @@ import { latencyOf, lengthOf, writesPerSecondIn, type Period, type SlowFinding }
 
 const SLOW_FINDINGS_MAX = 5
 
-/** Waits for others come first, and among equals the one that cost the most. The last bucket may outlast `untilMs`. */
+/**
+ * What slowed most writes comes first, then waits for others, and among equals the one that cost the most. The last
+ * bucket may outlast `untilMs`.
+ */
 export function slowFindings(slowdowns: readonly Slowdown[], untilMs: number): SlowFinding[] {
-  const rank = ({ holdup }: Slowdown): number => Number(holdup === 'own')
+  const rank = ({ holdup, share }: Slowdown): number => 2 * Number(share !== undefined) + Number(holdup === 'own')
   const cost = ({ latencyMs, fromMs, toMs }: Slowdown): number => latencyMs * (toMs - fromMs)
   return slowdowns
     .toSorted((one, other) => rank(one) - rank(other) || cost(other) - cost(one))

@@ -10,7 +10,7 @@ type FindingOf<Kind> = ActivityFinding extends infer Each
   : never
 
 const FINDING_FIELDS: { readonly [Kind in ActivityFinding['kind']]: readonly (keyof FindingOf<Kind>)[] } = {
-  slow: ['holdup', 'nodeId', 'basis', 'latencyMs', 'usualMs', 'standbyIds', 'fromMs', 'toMs'],
+  slow: ['holdup', 'nodeId', 'basis', 'latencyMs', 'usualMs', 'statements', 'share', 'standbyIds', 'fromMs', 'toMs'],
   lag: ['nodeId', 'atMs', 'value', 'unit', 'stage'],
   follow: ['formerId', 'leaderId', 'outcome', 'afterMs'],
   failing: ['nodeId', 'sinceMs', 'errorsPerSecond'],

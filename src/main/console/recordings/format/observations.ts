@@ -199,7 +199,10 @@ const clientWrites = fields(
   {},
   {
     ...all(clientFailure, 'failure', 'coincidence'),
-    slow: fields({ holdup: code, sinceMs: time, latencyMs: number }, { usualMs: number, standbyIds: v.array(id) }),
+    slow: fields(
+      { holdup: code, sinceMs: time, latencyMs: number },
+      { ...all(number, 'usualMs', 'statements', 'share'), standbyIds: v.array(id) },
+    ),
     hasOldWrite: flag,
     silence: fields({ sinceMs: time, earlierPerSecond: number }),
     failingLogins: fields({ errorsPerSecond: number }, { code: term }),
