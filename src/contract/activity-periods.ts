@@ -72,6 +72,19 @@ export const activityOfPresent = (clusterId: string, nowMs: number): ActivitySub
 export const relevantFindings = ({ isRelevant }: ActivitySubject, { findings }: ActivityReport): ActivityFinding[] =>
   findings.filter(isRelevant)
 
+/** The member on which a client that the report names may still block others. Its sessions tell whether it does. */
+export function blockedMember(
+  { findings, members }: ActivityReport,
+  nowMs: number,
+): ActivityReport['members'][number] | undefined {
+  const blocked = findings.find((each) =>
+    each.kind === 'slow'
+      ? each.holdup === 'lock' && each.blocker && nowMs - each.toMs < PRESENT_MS
+      : each.kind === 'lag' && each.blocker && nowMs - each.atMs < PRESENT_MS,
+  )
+  return members.find(({ id }) => blocked && 'nodeId' in blocked && id === blocked.nodeId)
+}
+
 /** True if a client keeps writing to a member that no longer leads. */
 export const hasLeftBehind = (findings: readonly ActivityFinding[]): boolean =>
   findings.some((each) => each.kind === 'follow' && each.outcome === 'stayed')

@@ -78,6 +78,15 @@ export interface MemberSessions {
   readonly notes: readonly Translations[]
 }
 
+/** Briefer waits are ordinary. */
+const BLOCKING_MS_MIN = 2_000
+
+/** The root of the largest tree, if terminating it would end a wait that has lasted. */
+export function endableBlocker({ blocking: [head] }: MemberSessions): BlockingRow | null {
+  if (!head?.blocks || head.whyNot.terminate || head.state === 'waiting') return null
+  return (head.transactionMs ?? head.stateMs ?? 0) < BLOCKING_MS_MIN ? null : head
+}
+
 export const SESSIONS_TIMEOUT_MS = 8_000
 
 export const sessionsContract = {

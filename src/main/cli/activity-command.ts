@@ -11,7 +11,10 @@ import {
   writingText,
   type WordedFinding,
 } from '#contract/activity-fields'
+import { blockedMember } from '#contract/activity-periods'
 import { PEAK_FIGURES, type PeakFigure } from '#contract/peaks'
+import { commandLine } from '#contract/receivers'
+import { endableBlocker } from '#contract/sessions'
 import { english, oneLine } from '#core/base'
 import { WAITS } from '#core/observation'
 import { periodOf, publicActivity, readActivity, type ReadReport, type TypedPeriod } from '../public-json/activity'
@@ -23,6 +26,7 @@ import { defineCommand } from './define-command'
 import { EXIT } from './exit-codes'
 import { briefTime } from './local-time'
 import { abort, must, printed, type Outcome } from './outcome'
+import { pasteable } from './pasteable'
 import { showPeaks } from './peaks'
 import { clockOf } from './running-console'
 
@@ -92,7 +96,22 @@ function clientLines(report: ActivityReport): string[] {
   return rows.length === 0 ? [] : [...tableLines([headings, ...rows], ['FROM', 'BLOCKS']), ...more]
 }
 
-function formatActivity(cluster: string, { report, hasNames }: ReadReport): string {
+/** The history keeps no session, so the member is asked for its blocker. Without a console, that fails. */
+async function terminateLines(
+  { attempt }: Pick<Context, 'attempt'>,
+  { clusterId, name }: { readonly clusterId: string; readonly name: string },
+  member: ActivityReport['members'][number] | undefined,
+): Promise<string[]> {
+  const sessions = member && (await attempt('sessions.read', { clusterId, nodeId: member.id }))
+  const head = sessions?.ok && endableBlocker(sessions.value)
+  if (!head) return []
+  const who = [head.id, head.application && `(${head.application})`].filter(Boolean).join(' ')
+  const role = sessions.value.blocking[1]?.isInferred ? 'likely blocker' : 'blocker'
+  const plan = commandLine(['quorate', 'plan', name, 'terminate', member?.name ?? '', '--session', head.ref])
+  return wrapped(`To terminate the ${role}, session ${oneLine(who)}: ${pasteable(plan)}`, 2)
+}
+
+function formatActivity(cluster: string, { report, hasNames }: ReadReport, step: readonly string[]): string {
   const { title, lead, also, notes } = activityFields(report, briefTime)
   const { fromMs, toMs } = report.period
   const paragraphs = [
@@ -100,6 +119,7 @@ function formatActivity(cluster: string, { report, hasNames }: ReadReport): stri
       oneLine(`${cluster}, ${briefTime(fromMs)} to ${briefTime(toMs)}`),
       paint('strong', title.en),
       ...(lead ? findingLines(lead, '') : []),
+      ...step,
     ],
     figureLines(report),
     also.length === 0 ? [] : [`${ALSO_IN_PERIOD.en}:`, ...also.flatMap((each) => findingLines(each, '  '))],
@@ -118,12 +138,14 @@ async function showActivity(
   if (cluster !== undefined && context.flags.sort !== undefined)
     abort('usage', '--sort orders all clusters, so it cannot be used with one.', 'Omit the cluster, or --sort.')
   const { clusterId, nameOf: clusterName } = await context.scope()
-  const period = must(periodOf(context.flags, (await clockOf((await context.connect()).client))()))
+  const nowMs = (await clockOf((await context.connect()).client))()
+  const period = must(periodOf(context.flags, nowMs))
   if (cluster === undefined) return showPeaks(context, period, context.flags.sort ?? 'lag')
   const query = { clusterId: clusterId ?? '', ...period, range: period, series: true }
   const read = must(await readActivity(context.attempt, query, { member }))
   const name = clusterName(clusterId) ?? cluster
-  return printed(formatActivity(name, read), EXIT.ok, publicActivity(name, read))
+  const step = await terminateLines(context, { clusterId: query.clusterId, name }, blockedMember(read.report, nowMs))
+  return printed(formatActivity(name, read, step), EXIT.ok, publicActivity(name, read))
 }
 
 export const activityCommand = (): Command =>

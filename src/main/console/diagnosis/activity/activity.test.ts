@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { ActivityQuery, ActivityReport } from '#contract/activity'
 import { activityFields } from '#contract/activity-fields'
+import { blockedMember } from '#contract/activity-periods'
 import { HOSTS_HISTORY_ID } from '#contract/hosts'
 import type { ActivityBucket } from '#core/activity'
 import { toJson, UNIT_MS } from '#core/base'
@@ -138,6 +139,15 @@ test.each([
   expect([named, withoutNames(named)].map((each) => activityFields(each).title.en)).toEqual([title, title])
   expect(activityFields(named).lead?.text.en).toMatch(new RegExp(`^${title.slice(0, 10)}.*cleanup.*nightly-import`))
   expect(named.clients.map((each) => each.blocks)).toEqual([0, blocks])
+})
+
+test('only a recent blocker is worth a look at the sessions, and only for those who see its name', async () => {
+  history.recordExpected('c1', START, [{ id: 'n1', name: 'pg1', endpoint: 'n1:1', voter: true }])
+  record(bucketsFrom(START, 10 * MIN), bucketsFrom(FROM, MIN, blocked))
+  const named = await report()
+  expect(blockedMember(named, FROM + 70_000)?.name).toBe('pg1')
+  expect(blockedMember(named, PERIOD.toMs)).toBeUndefined()
+  expect(blockedMember(withoutNames(named), FROM + 70_000)).toBeUndefined()
 })
 
 test('a slowdown ends with the period, although its last bucket has only begun', async () => {

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Terminate for the root blocker of a member, if it has one that can be ended, and the way to all its sessions. */
 import { computed } from 'vue'
+import { endableBlocker } from '#contract/sessions'
 import { useOperations } from '../../composables'
 import { useSessions } from '../../composables/sessions/useSessions'
 import { Button } from '../../ui'
@@ -9,14 +10,11 @@ import AdviceLink from '../operations/AdviceLink.vue'
 
 const props = defineProps<{ clusterId: string; nodeId: string; primary: boolean }>()
 const INTERVAL_MS = 15_000
-/** Briefer waits are ordinary, and not what the alert is about. */
-const BLOCKING_MS_MIN = 2_000
 const operations = useOperations()
 const { sessions } = useSessions(props.clusterId, props.nodeId, INTERVAL_MS)
 const root = computed(() => {
-  const [head, waiter] = sessions.value?.blocking ?? []
-  if (!head?.blocks || head.whyNot.terminate || head.state === 'waiting') return null
-  if ((head.transactionMs ?? head.stateMs ?? 0) < BLOCKING_MS_MIN) return null
+  const [head, waiter] = [sessions.value && endableBlocker(sessions.value), sessions.value?.blocking[1]]
+  if (!head) return null
   const who = [head.id, head.application?.slice(0, 30)].filter(Boolean).join(' · ')
   return { ref: head.ref, text: waiter?.isInferred ? tr`Terminate likely blocker ${who}…` : tr`Terminate ${who}…` }
 })

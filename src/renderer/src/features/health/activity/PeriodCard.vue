@@ -4,7 +4,9 @@ import { computed } from 'vue'
 import { useRouter } from 'vue-router'
 import type { ActivityReport } from '#contract/activity'
 import { activityFields, ALSO_IN_PERIOD, type WordedFinding } from '#contract/activity-fields'
+import { blockedMember } from '#contract/activity-periods'
 import ActivityFindings from '#renderer/components/activity/ActivityFindings.vue'
+import VerbButton from '#renderer/components/operations/VerbButton.vue'
 import { useAccess, useClusters, useFormat, useTime } from '#renderer/composables'
 import type { TimeRange } from '#renderer/composables/charts/range'
 import { Button, CopyButton, Panel } from '#renderer/ui'
@@ -25,6 +27,7 @@ const spanText = ({ fromMs, toMs }: TimeRange): string =>
 const heading = computed(() => (props.isSelected || !time.isLive ? spanText(props.report.period) : tr`The last minute`))
 const against = computed(() => tr`Compared with ${spanText(props.report.before)}`)
 const hasLogs = computed(() => access.canQuote(props.clusterId) && clusters.byId(props.clusterId)?.isManaged === false)
+const blocked = computed(() => (time.isLive ? blockedMember(props.report, time.atMs) : undefined))
 
 function openLogs(): void {
   time.selection = props.report.period
@@ -64,6 +67,14 @@ function copiedText(): string {
       <div class="q-row foot">
         <Button v-if="hasLogs" size="s" @press="openLogs">{{ tr`Logs of this period` }}</Button>
         <CopyButton :text="copiedText" />
+        <VerbButton
+          v-if="blocked"
+          :cluster-id="clusterId"
+          verb-id="terminate"
+          :input="{}"
+          :member="{ clusterId, nodeId: blocked.id, name: blocked.name }"
+          :primary="false"
+        />
         <small>{{ against }}</small>
       </div>
     </div>
