@@ -1,7 +1,7 @@
 /** Words a report of activity for the window and the terminal. A cause is named only with a blocker or a standby. */
 import { extentOf, type Extent } from '#core/activity'
 import { asTranslations, compose, listed, t, type Text, type Translations } from '#core/base'
-import type { ClientName, Stage, Wait } from '#core/observation'
+import type { ClientName, Stage, Wait, Work } from '#core/observation'
 import { formatBytes, formatCount, formatDuration, formatTimeOfDay } from '#core/observe/messages'
 import type { ActivityFinding, ActivityReport, ClientRow, LagSeries } from './activity'
 import type { EngineMetric } from './engines'
@@ -189,6 +189,11 @@ function followText(
     : t`${who} followed to ${leader} within ${preciseDuration(afterMs)}.`
 }
 
+function readText({ client, nodeId, atMs, ageMs }: Finding<'read'>, context: Context, clock: Clock): Translations {
+  const [who, member] = [clientText(client, context.clients), memberName(nodeId, context)]
+  return t`${who} ran a query on ${member} for at least ${preciseDuration(ageMs)}, from ${clock(atMs)} on.`
+}
+
 function metricText({ title, unit, nodeId, now, before }: Finding<'metric'>, context: Context): Translations {
   const [member, from, to] = [memberName(nodeId, context), METRIC_FORMATS[unit](before), METRIC_FORMATS[unit](now)]
   return now > before
@@ -200,6 +205,7 @@ function findingText(finding: ActivityFinding, context: Context, clock: Clock): 
   if (finding.kind === 'slow') return slowText(finding, context, clock)
   if (finding.kind === 'lag') return behindText(finding, context, clock)
   if (finding.kind === 'follow') return followText(finding, context)
+  if (finding.kind === 'read') return readText(finding, context, clock)
   if (finding.kind === 'metric') return metricText(finding, context)
   if (finding.kind === 'failing')
     return t`Client writes were failing on ${memberName(finding.nodeId, context)} from ${clock(finding.sinceMs)} on: at least ${short(finding.errorsPerSecond)} errors/s.`
@@ -210,8 +216,8 @@ function findingText(finding: ActivityFinding, context: Context, clock: Clock): 
 }
 
 export function wordFinding(finding: ActivityFinding, context: Context, clock: Clock = formatTimeOfDay): WordedFinding {
-  const work = finding.kind === 'slow' || finding.kind === 'lag' ? finding : undefined
-  const statement = work?.blocker?.statement ?? work?.statement
+  const work: Work = finding.kind === 'slow' || finding.kind === 'lag' || finding.kind === 'read' ? finding : {}
+  const statement = work.blocker?.statement ?? work.statement
   return { kind: finding.kind, text: findingText(finding, context, clock), ...(statement && { statement }) }
 }
 

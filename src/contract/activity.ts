@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import type { Slowness } from '#core/activity'
 import { UNIT_MS, type Translations } from '#core/base'
-import type { ClientName, Stage, Wait, Work } from '#core/observation'
+import type { ClientName, LongRead, Stage, Wait, Work } from '#core/observation'
 import type { Span } from './availability'
 import { call, READS_USER_DATA } from './define'
 import type { EngineMetric } from './engines'
@@ -69,6 +69,8 @@ export type ActivityFinding =
     }
   /** The console found errors in place of writes. */
   | { readonly kind: 'failing'; readonly nodeId: string; readonly sinceMs: number; readonly errorsPerSecond: number }
+  /** A client's long read, which began at `atMs`. It may have run for longer than polls saw. */
+  | ({ readonly kind: 'read'; readonly nodeId: string; readonly client?: ClientName; readonly atMs: number } & LongRead)
   | { readonly kind: 'began' | 'ended'; readonly client?: ClientName; readonly atMs: number }
   | {
       /** A recorded metric that differed from the time before. */

@@ -1,5 +1,14 @@
 /** Sums up a member's samples of activity in buckets of 10 s, which is how they are judged and stored. */
-import type { ActivitySample, ClientName, ClientSample, TimedWrites, Wait, Work, WriteInProgress } from '../observation'
+import type {
+  ActivitySample,
+  ClientName,
+  ClientSample,
+  LongRead,
+  TimedWrites,
+  Wait,
+  Work,
+  WriteInProgress,
+} from '../observation'
 import { ACTIVITY_LIMITS, WAITS } from '../observation'
 import { boundedName, boundedText, boundedWork, clientKey } from './names'
 import { median, rounded, sumOf } from './numbers'
@@ -38,6 +47,8 @@ export interface ClientBucket extends ClientName {
   /** Omitted unless it was seen to write, or to try. `sessions` is the most at one time. */
   readonly writing?: { readonly fromMs: number; readonly toMs: number; readonly sessions: number }
   readonly caught?: Readonly<Partial<Record<Holdup, CaughtWrites>>>
+  /** The longest, and when it began. */
+  readonly read?: LongRead & { readonly atMs: number }
   readonly timed?: TimedWrites
 }
 
@@ -71,6 +82,7 @@ interface Tally extends ClientName {
   readonly active: Partial<Record<Wait, number>>
   writing?: NonNullable<ClientBucket['writing']>
   catches?: Map<Holdup, Catches>
+  read?: NonNullable<ClientBucket['read']>
   timed?: TimedWrites
 }
 
@@ -206,13 +218,15 @@ export class OpenBucket {
     const key = clientKey(client)
     const tally = this.#reported.get(key) ?? this.#tallyOf(client)
     if (tally.application !== '' || tally.user !== '') this.#reported.set(key, tally)
-    const { addresses = [], connections, active, writers, writes = [], timed } = client
+    const { addresses = [], connections, active, writers, writes = [], read, timed } = client
     for (const address of addresses)
       if (tally.addresses.size < ACTIVITY_LIMITS.addresses && !tally.addresses.has(address))
         tally.addresses.add(boundedText(address))
     tally.connections = Math.max(tally.connections, connections)
     for (const wait of WAITS) if (active?.[wait]) tally.active[wait] = (tally.active[wait] ?? 0) + active[wait]
     if (timed && timed.count > 0) tally.timed = sumOfTimed(tally.timed, timed)
+    if (read && read.ageMs > (tally.read?.ageMs ?? 0))
+      tally.read = { ...boundedWork(read), ageMs: Math.round(read.ageMs), atMs: Math.round(atMs - read.ageMs) }
     if (writers > 0) {
       const { fromMs = atMs, sessions = 0 } = tally.writing ?? {}
       tally.writing = { fromMs, toMs: atMs, sessions: Math.max(sessions, writers) }

@@ -49,6 +49,7 @@ function mergedClient(parts: readonly Part[], polls: number): ClientBucket {
     return all.length > 0 ? [[holdup, mergedCatches(all)] as const] : []
   })
   const writing = clients.flatMap((each) => each.writing ?? [])
+  const [read] = clients.flatMap((each) => each.read ?? []).sort((one, other) => other.ageMs - one.ageMs)
   return {
     application,
     user,
@@ -63,6 +64,7 @@ function mergedClient(parts: readonly Part[], polls: number): ClientBucket {
       })),
     }),
     ...(caught.length > 0 && { caught: Object.fromEntries(caught) }),
+    ...(read && { read }),
     ...timedOf(clients),
   }
 }

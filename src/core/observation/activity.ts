@@ -7,8 +7,15 @@
 export const WAITS = ['cpu', 'disk', 'standby', 'lock', 'client', 'other'] as const
 export type Wait = (typeof WAITS)[number]
 
-/** `writes` and `sessionIds` are for each client. A younger write is not slow, so no details of it are fetched. */
-export const ACTIVITY_LIMITS = { clients: 20, addresses: 3, writes: 8, sessionIds: 16, slowWriteMs: 20 } as const
+/** `writes` and `sessionIds` are for each client. No details are fetched of a write or a read below these ages. */
+export const ACTIVITY_LIMITS = {
+  clients: 20,
+  addresses: 3,
+  writes: 8,
+  sessionIds: 16,
+  slowWriteMs: 20,
+  longReadMs: 5_000,
+} as const
 
 /** A part that the engine does not show is empty. */
 export interface ClientName {
@@ -37,6 +44,11 @@ export interface WriteInProgress extends Work {
   readonly isBehindCommit?: boolean
 }
 
+/** A running statement that is not known to write. */
+export interface LongRead extends Pick<Work, 'statement'> {
+  readonly ageMs: number
+}
+
 /** Writes that the engine itself has counted and timed, since the previous sample that had this count. */
 export interface TimedWrites {
   readonly count: number
@@ -58,6 +70,8 @@ export interface ClientSample extends ClientName {
   readonly sessionIds?: readonly number[]
   /** Oldest first. Young ones count too, since they show what is usual. */
   readonly writes?: readonly WriteInProgress[]
+  /** The oldest. */
+  readonly read?: LongRead
   readonly timed?: TimedWrites
 }
 

@@ -137,6 +137,17 @@ describe.skipIf(!installed('postgresql', program('postgres')))('the activity of 
     expect(clients.at(-1)).toMatchObject({ application: '', user: '', connections: 5, writers: 0 })
   })
 
+  test('a long read has its statement without literals, and neither a write nor an idle transaction is one', async () => {
+    await (await open('idle')).query('begin; select 1')
+    void attempt(await open('job'), `insert into notes select '' from pg_sleep(8)`)
+    const read = attempt(await open('report'), `select 'secret', pg_sleep(8)`)
+    const facts = await pollUntil('p1', (each) => clientIn(each, 'report')?.read)
+    expect(facts.activity?.clients?.flatMap((each) => each.read ?? [])).toEqual([
+      { ageMs: expect.toSatisfy((ms) => ms >= 5_000 && ms < 9_000), statement: 'select ?, pg_sleep(?)' },
+    ])
+    await read
+  })
+
   test('a commit waits for the standby', async () => {
     cluster.servers.pause('p2')
     const written = attempt(await open('shop'), `insert into notes values ('')`)

@@ -23,7 +23,7 @@ function pseudonyms(): Pseudonym {
 }
 
 function unnamedClient(client: ClientBucket, pseudonym: Pseudonym): ClientBucket {
-  const { connections, active, writing, timed } = client
+  const { connections, active, writing, read, timed } = client
   const caught = Object.entries(client.caught ?? {}).map(
     ([holdup, { polls, count, carried, ageMs, oldestMs, blocker }]) =>
       [
@@ -45,6 +45,7 @@ function unnamedClient(client: ClientBucket, pseudonym: Pseudonym): ClientBucket
     active,
     ...(writing && { writing }),
     ...(caught.length > 0 && { caught: Object.fromEntries(caught) }),
+    ...(read && { read: { atMs: read.atMs, ageMs: read.ageMs } }),
     ...(timed && { timed }),
   }
 }

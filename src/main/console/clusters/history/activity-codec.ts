@@ -49,6 +49,7 @@ const clientOf = (name: Text) =>
         }),
       ),
     ),
+    read: v.exactOptional(v.object({ atMs: amount, ageMs: amount, statement })),
     timed,
   })
 

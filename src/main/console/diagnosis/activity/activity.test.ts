@@ -3,7 +3,7 @@ import type { ActivityQuery, ActivityReport } from '#contract/activity'
 import { activityFields } from '#contract/activity-fields'
 import { blockedMember } from '#contract/activity-periods'
 import { HOSTS_HISTORY_ID } from '#contract/hosts'
-import type { ActivityBucket } from '#core/activity'
+import { OpenBucket, type ActivityBucket } from '#core/activity'
 import { toJson, UNIT_MS } from '#core/base'
 import type { Sample } from '#core/observe'
 import { leader } from '#core/observe/cluster.fixture'
@@ -148,6 +148,31 @@ test('only a recent blocker is worth a look at the sessions, and only for those 
   expect(blockedMember(named, FROM + 70_000)?.name).toBe('pg1')
   expect(blockedMember(named, PERIOD.toMs)).toBeUndefined()
   expect(blockedMember(withoutNames(named), FROM + 70_000)).toBeUndefined()
+})
+
+test('long reads are listed once each, the longest first, and a viewer gets only their ages', async () => {
+  const reads = [
+    [6_000, 'select count(*) from orders'],
+    [14_000, 'select count(*) from orders'],
+    [9_000, 'select * from stock'],
+  ] as const
+  const buckets = reads.map(([ageMs, statement], at) => {
+    const bucket = new OpenBucket('n2', FROM + at * MIN, false)
+    const client = { application: 'reports', user: 'bi', connections: 1, writers: 0, read: { ageMs, statement } }
+    bucket.add({ clients: [client] }, FROM + at * MIN)
+    return bucket.close()
+  })
+  record(buckets)
+  const named = await report()
+  expect(named.findings).toMatchObject([
+    { kind: 'read', nodeId: 'n2', ageMs: 14_000, atMs: FROM + MIN - 14_000 },
+    { kind: 'read', ageMs: 9_000 },
+  ])
+  expect(activityFields(named).also[0]).toMatchObject({
+    text: { en: expect.stringMatching(/^reports .* 14 s/) },
+    statement: 'select count(*) from orders',
+  })
+  expect(toJson(withoutNames(named))).not.toMatch(/reports|select/)
 })
 
 test('a slowdown ends with the period, although its last bucket has only begun', async () => {

@@ -1,4 +1,4 @@
-/** The table of a period's clients, and the writers that came and went. */
+/** The table of a period's clients, their long reads, and the writers that came and went. */
 import type { ActivityFinding, ClientRow } from '#contract/activity'
 import { BUCKET_MS, clientKey, countOf, mergedBucket, sumOf, weightOf, type MergedBucket } from '#core/activity'
 import type { ClientName } from '#core/observation'
@@ -8,6 +8,7 @@ import { lengthOf, type Period, type SlowFinding } from './period'
 /** A writer that is not seen for this long at either end of a period has not written throughout. */
 const ABSENCE_MS_MIN = 3 * BUCKET_MS
 const CHANGES_MAX = 3
+const READS_MAX = 5
 
 const isSame = (one: ClientName | undefined, other: ClientName): boolean =>
   one !== undefined && clientKey(one) === clientKey(other)
@@ -57,6 +58,19 @@ export function clientRows({ buckets }: Period, slow: readonly SlowFinding[]): C
   return byRole(listed)
     .flatMap((each) => rowsOf(each, slow))
     .sort((one, other) => loadOf(other) - loadOf(one))
+}
+
+/** The longest first. A statement that a client repeats is listed once. */
+export function longReads({ buckets }: Period): ActivityFinding[] {
+  const reads = buckets
+    .flatMap(({ nodeId, clients }) =>
+      clients.flatMap(({ application, user, read }) =>
+        read ? ({ kind: 'read', nodeId, client: { application, user }, ...read } as const) : [],
+      ),
+    )
+    .sort((one, other) => other.ageMs - one.ageMs)
+  const alike = Map.groupBy(reads, ({ nodeId, client, statement }) => `${nodeId} ${clientKey(client)} ${statement}`)
+  return [...alike.values()].slice(0, READS_MAX).flatMap(([longest]) => longest ?? [])
 }
 
 /** Only a client that polls kept seeing counts, since one with brief sessions is missed most of the time. */

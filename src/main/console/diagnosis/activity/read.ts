@@ -9,7 +9,7 @@ import { BLOCK_MS } from '../../clusters/history/activity-store'
 import { expectedAt } from '../../clusters/history/observation-reader'
 import type { Past, PastRead } from '../../clusters/history/reading/past'
 import { peaksOf } from './chart-peaks'
-import { clientChanges } from './clients'
+import { clientChanges, longReads } from './clients'
 import { failureFindings } from './failures'
 import { changedMetrics, type ComparedMetric, type MemberHost } from './metrics'
 import type { Period } from './period'
@@ -64,6 +64,7 @@ function reportOf(past: Past, order: ActivityOrder): ActivityReport {
     ...followFindings(past, order, bucketsIn),
     ...failureFindings(past, order),
     ...lagFindings(past, order, before, bucketsIn),
+    ...longReads(now),
     ...clientChanges(now, before, slow),
     ...changedMetrics(samples, { metrics: order.metrics, hosts, nodeId }, slow[0] ?? now, before),
   ]

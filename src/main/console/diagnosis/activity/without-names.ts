@@ -14,6 +14,7 @@ const FINDING_FIELDS: { readonly [Kind in ActivityFinding['kind']]: readonly (ke
   lag: ['nodeId', 'atMs', 'value', 'unit', 'stage'],
   follow: ['formerId', 'leaderId', 'outcome', 'afterMs'],
   failing: ['nodeId', 'sinceMs', 'errorsPerSecond'],
+  read: ['nodeId', 'atMs', 'ageMs'],
   began: ['atMs'],
   ended: ['atMs'],
   metric: ['metric', 'title', 'unit', 'nodeId', 'now', 'before'],

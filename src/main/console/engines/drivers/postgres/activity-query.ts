@@ -1,8 +1,8 @@
-/** The part of the status that groups a server's sessions by client. Only slow writes and blockers give statements. */
+/** The part of the status that groups a server's sessions by client. Only what is slow or blocks gives statements. */
 import * as v from 'valibot'
 import { redactStatement } from '#core/base'
 import { ACTIVITY_LIMITS, WAITS } from '#core/observation'
-import { name, number, rowAsJson, rows, rowsAsJson, text } from './columns'
+import { json, name, number, rowAsJson, rows, rowsAsJson, text } from './columns'
 import { statementWithheld } from './withheld'
 
 /** pg_blocking_pids() briefly takes all partitions of the lock table, so few queues are followed, and not far. */
@@ -120,6 +120,16 @@ export const ACTIVITY = `with sessions as materialized (${SESSIONS})
   select current_setting('track_activities')::bool as "isTracked", ${rowsAsJson(CLIENTS)} as clients,
     ${rowsAsJson(WRITES)} as writes, ${rowsAsJson(READERS)} as readers, ${rowsAsJson(INSERTS)} as inserts`
 
+/** Not part of the status: it is sent only while some transaction is that old. It has the oldest read of each client. */
+export const LONG_READS_QUERY = json(
+  `select ${rowsAsJson(`select distinct on (application_name, usesysid)
+    application_name as application, pg_get_userbyid(usesysid) as user,
+    1000 * date_part('epoch', now() - query_start) as "ageMs", ${STATEMENT} as statement
+  from pg_stat_activity where backend_type = 'client backend' and state = 'active' and backend_xid is null
+    and query_start < now() - interval '${ACTIVITY_LIMITS.longReadMs} ms' and ${VERB} is null
+  order by application_name, usesysid, query_start`)} as reads`,
+)
+
 /** The server may have cut it within a literal, which then counts as one up to the end. */
 const statement = v.nullable(
   v.pipe(
@@ -134,6 +144,11 @@ const holder = v.object({
   statement,
   awaitsStandby: v.nullable(v.boolean()),
 })
+
+export const longReadsSchema = v.object({
+  reads: rows(v.object({ application: name, user: name, ageMs: number, statement })),
+})
+export type LongReads = v.InferOutput<typeof longReadsSchema>
 
 export const activitySchema = v.object({
   isTracked: v.boolean(),

@@ -54,11 +54,16 @@ function remainderOf(all: Client, named: readonly Client[]): ClientSample[] {
   return [{ application: '', user: '', connections, writers: rest((each) => each.writers), active }]
 }
 
-function clientsOf({ clients: [all, ...named], writes }: Activity, { known, status }: WorkHistory): ClientSample[] {
+function clientsOf(
+  { clients: [all, ...named], writes }: Activity,
+  { known, status }: WorkHistory,
+  { reads = [] }: Diagnosis,
+): ClientSample[] {
   const writesByClient = Map.groupBy(writes, keyOf)
   const samples = named.map((client): ClientSample => {
     const addresses = client.addresses.filter((each) => each !== null)
     const commitsWrites = status.primary !== null && known.active.get(keyOf(client))?.hasWritten
+    const read = reads.find((each) => keyOf(each) === keyOf(client))
     return {
       application: client.application ?? '',
       user: client.user ?? '',
@@ -68,6 +73,7 @@ function clientsOf({ clients: [all, ...named], writes }: Activity, { known, stat
       writers: client.writers + (commitsWrites ? client.commits : 0),
       sessionIds: client.pids,
       writes: writesOf(writesByClient.get(keyOf(client)) ?? []),
+      ...(read && { read: { ageMs: read.ageMs, ...(read.statement && { statement: read.statement }) } }),
     }
   })
   return all ? [...samples, ...remainderOf(all, named)] : []
@@ -103,7 +109,7 @@ export function activityOf(
   if (!activity.isTracked) return { lacks: ['track_activities=on'] }
   const applying = applyingOf(activity, work.status, diagnosis)
   return {
-    clients: clientsOf(activity, work),
+    clients: clientsOf(activity, work, diagnosis),
     ...(activity.writes.some(({ wait }) => wait === 'standby') && { standbyIds: awaitedIdsOf(downstreams) }),
     ...(applying && { applying }),
   }

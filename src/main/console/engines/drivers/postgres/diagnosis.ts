@@ -1,7 +1,10 @@
 /** The queries that are sent only while the status shows a symptom. */
 import * as v from 'valibot'
+import { sumOf } from '#core/activity'
 import type { Text } from '#core/base'
+import { ACTIVITY_LIMITS, WAITS } from '#core/observation'
 import type { MemberConnection } from '../../connection/member-connection'
+import { LONG_READS_QUERY, longReadsSchema, type LongReads } from './activity-query'
 import { BASE_BACKUPS_QUERY, BASE_BACKUPS_VERSION_MIN, baseBackupsSchema, type BaseBackup } from './base-backups'
 import { isQueryError, type PgConnection } from './connection'
 import {
@@ -40,7 +43,7 @@ const topClientSchema = v.pipe(
 const DISK_QUERY = `set local work_mem = 64; set local temp_tablespaces = ''; select count(*)::text from generate_series(1, 5000)`
 const DISK_FULL = '53100'
 
-export interface Diagnosis {
+export interface Diagnosis extends Partial<LongReads> {
   /** Null if sessions wait, and the locks could not be read. */
   readonly locks?: Locks | null
   /** The client that holds the most connections. */
@@ -53,6 +56,15 @@ export interface Diagnosis {
 /** True if the last three or more transactions that wrote have not committed. */
 export const keepsAborting = ({ transactions }: Status): boolean =>
   (transactions?.aborted ?? 0n) >= (transactions?.committed ?? 0n) + 3n
+
+/** True if some transaction is old, and more sessions run a statement than are seen to write. */
+function mayReadLong({ sessions, activity, nowMs }: Status): boolean {
+  if (!activity || nowMs - (sessions?.transactionSinceMs ?? nowMs) < ACTIVITY_LIMITS.longReadMs) return false
+  const running = sumOf(WAITS, (wait) =>
+    wait === 'client' ? 0 : (activity.clients[0]?.active[WAITS.indexOf(wait)] ?? 0),
+  )
+  return running > activity.writes.filter(({ wait }) => wait !== 'client').length
+}
 
 async function isDiskFull(client: PgConnection): Promise<boolean> {
   try {
@@ -85,6 +97,7 @@ export function createDiagnoser(
   const names = new RelationNames(transport)
   const readTopClient = query('pg_stat_activity.client_addr', TOP_CLIENT_QUERY, topClientSchema)
   const readSnapshot = query('pg_stat_activity.backend_xmin', OLDEST_SNAPSHOT_QUERY, oldestSnapshotSchema)
+  const readLongReads = query('pg_stat_activity.query_start', LONG_READS_QUERY, longReadsSchema)
   const [readBackups, searchBackups] = [backupsEvery(INTERVAL_MS.backups), backupsEvery(INTERVAL_MS.backupSearch)]
   let wasSending = false
   /** The status shows no base backup, so they are looked for while a given address has no member. */
@@ -117,6 +130,7 @@ export function createDiagnoser(
       ...(await backupsOf(client, status, isCopySeen)),
       ...(mayLast && { locks: locks ? await names.addTo(locks) : null }),
       ...(snapshot && { oldestSnapshot: describeSession(snapshot, nowMs) }),
+      ...(mayReadLong(status) && (await readLongReads(client))),
       ...(sessions.open >= sessions.allowed && { topClient: await readTopClient(client) }),
     }
   }

@@ -7,12 +7,13 @@ import type { OptionalReads } from '../optional-reads'
 import type { CommonStatus } from '../responses'
 import { lacksOf, readAccess, type Access } from './access'
 import { lockWaitsOf, type Sources } from './locks'
-import { applyingOf, AWAITS_STANDBY, clientsOf, isSlowWrite, type Sessions } from './samples'
+import { applyingOf, AWAITS_STANDBY, clientsOf, isLongRead, isSlowWrite, type Sessions } from './samples'
 import { activeSchema, activeSql, appliersSchema, appliersSql, censusSchema, censusSql } from './session-queries'
-import { sessionListOf, type CensusRow } from './session-queries'
+import { namesSchema, namesSql, sessionListOf, type ActiveRow, type CensusRow } from './session-queries'
 import { intervalForMs, Tallies, type Rejections } from './tallies'
 
 const ACCESS_INTERVAL_MS = 9_500
+const READS_INTERVAL_MS = 2_000
 /** A count of more sessions than this is repeated less often, while their number stays the same. */
 const SESSIONS_PER_INTERVAL = 100
 const PROGRAMS_MAX = 1_000
@@ -47,7 +48,7 @@ export class ActivityReader {
   readonly #tallies: Tallies
   /** By user: its only program, or else ''. */
   readonly #programs = new Map<string, string>()
-  readonly #atMs = { access: -Infinity, census: -Infinity }
+  readonly #atMs = { access: -Infinity, census: -Infinity, reads: -Infinity }
   #access: Access | null = null
   #census: readonly CensusRow[] = []
   #countedConnections = 0
@@ -98,7 +99,7 @@ export class ActivityReader {
     }
   }
 
-  #isDue(part: 'access' | 'census', usualMs: number): boolean {
+  #isDue(part: 'access' | 'census' | 'reads', usualMs: number): boolean {
     if (performance.now() - this.#atMs[part] < sideIntervalMs(this.#config, usualMs)) return false
     this.#atMs[part] = performance.now()
     return true
@@ -123,10 +124,18 @@ export class ActivityReader {
       census: this.#census,
       active,
       locks: await lockWaitsOf(sources, active.filter(isSlowWrite), server.innodb_row_lock_current_waits ?? 0),
+      reads: await this.#readStatements(sources, active.filter(isLongRead)),
       // Only the first of a group commit shows that it waits for a replica.
       commitWait: active.some(({ state }) => AWAITS_STANDBY.test(state)) ? 'standby' : commitWait,
       isReadOnly: server.read_only,
     }
+  }
+
+  async #readStatements({ reads, list }: Sources, long: readonly ActiveRow[]): Promise<Map<string, string>> {
+    const ids = long.map(({ id }) => id)
+    const isDue = ids.length > 0 && this.#isDue('reads', READS_INTERVAL_MS)
+    const rows = isDue ? await reads.read('long reads', namesSchema, namesSql(list, ids)) : null
+    return new Map(rows?.map(({ id, statement }) => [id, statement]))
   }
 
   async #readApplier(sources: Sources | null, server: CommonStatus, state: string): Promise<Work> {

@@ -27,6 +27,8 @@ export interface Sessions {
   readonly active: readonly ActiveRow[]
   /** By session. */
   readonly locks: ReadonlyMap<string, LockWait>
+  /** The statements of long reads by session, if this poll has fetched them. */
+  readonly reads?: ReadonlyMap<string, string>
   /** What a commit waits for, unless its state tells. */
   readonly commitWait: Wait
   /** A replica rejects a write at once, so one that is caught there is of an administrator or a temporary table. */
@@ -55,6 +57,9 @@ export function applyingOf({ state, statement, object }: Omit<ApplierRow, 'id'>)
 export const isSlowWrite = ({ kind, ageMs }: ActiveRow): boolean =>
   kind !== 'other' && ageMs >= ACTIVITY_LIMITS.slowWriteMs
 
+export const isLongRead = ({ kind, ageMs }: ActiveRow): boolean =>
+  kind === 'other' && ageMs >= ACTIVITY_LIMITS.longReadMs
+
 function waitOf({ id, kind, state }: ActiveRow, { locks, commitWait }: Sessions): Wait {
   if (AWAITS_STANDBY.test(state)) return 'standby'
   if (locks.has(id) || AWAITS_TABLE.test(state) || AWAITS_LOCK.test(state)) return 'lock'
@@ -63,7 +68,7 @@ function waitOf({ id, kind, state }: ActiveRow, { locks, commitWait }: Sessions)
   return /^(Waiting|User sleep|wsrep|(Sending|Writing) to (client|net))/i.test(state) ? 'other' : 'cpu'
 }
 
-/** Adds up the parts of one client. */
+/** Adds up the parts of one client. The oldest read comes first, and is kept. */
 function merged(one: ClientSample | undefined, other: ClientSample): ClientSample {
   if (one === undefined) return other
   const active = { ...one.active }
@@ -86,6 +91,8 @@ function partOf(row: ActiveRow, all: Sessions): ClientSample {
   const { application, user, address, sessions, id, ageMs, state } = row
   const wait = waitOf(row, all)
   const part = { application, user, addresses: [address], connections: 0, active: { [wait]: sessions }, writers: 0 }
+  const read = all.reads?.get(id)
+  if (read) return { ...part, read: { ageMs, statement: redactStatement(read, 'backslash') } }
   if (all.isReadOnly || !(row.kind === 'write' || isSlowWrite(row))) return part
   const write: WriteInProgress = {
     ageMs,
