@@ -159,7 +159,7 @@ function slowText(finding: Finding<'slow'>, context: Context, clock: Clock): Tra
 }
 
 function behindText(finding: Finding<'lag'>, context: Context, clock: Clock): Translations {
-  const { nodeId, value, unit, atMs, longest, stage, table, plan, blocker, writers = [] } = finding
+  const { nodeId, value, unit, atMs, longest, stage, issue, table, plan, blocker, writers = [] } = finding
   const [name, time] = [memberName(nodeId, context), longest && lagText(longest.seconds, 'seconds', longest.isEstimate)]
   const work = [table, plan].filter(Boolean).join(', ')
   const phrases = [
@@ -167,6 +167,7 @@ function behindText(finding: Finding<'lag'>, context: Context, clock: Clock): Tr
       ? t`${name} fell ${time} behind (${lagText(value, unit)} at ${clock(atMs)})`
       : t`${name} was ${time ?? lagText(value, unit)} behind at ${clock(atMs)}`,
     ...(stage ? [STAGE_PHRASES[stage]] : []),
+    ...(issue ? [t`with the issue “${issue.title}”`] : []),
     ...(work ? [t`working on ${work}`] : []),
     ...(blocker ? [t`held up by ${clientText(blocker, context.clients)}`] : []),
   ]

@@ -53,6 +53,8 @@ export type ActivityFinding =
       readonly longest?: { readonly seconds: number; readonly isEstimate: boolean }
       /** The stage that most of the lag had yet to pass. Omitted if unknown. */
       readonly stage?: Stage
+      /** What the engine's rules found of the replica's replication then, other than the lag. */
+      readonly issue?: { readonly code: string; readonly title: Translations }
       /** Who wrote at the time, the busiest first. That is no proof of a cause. */
       readonly writers?: readonly ClientName[]
     } & Work)

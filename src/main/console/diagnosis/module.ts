@@ -1,6 +1,7 @@
 /** Finds out why something happened, from the members' logs and sessions. */
 import type { ClusterUpdate } from '../clusters/live'
 import type { ClustersModule } from '../clusters/module'
+import { engineOf } from '../engines/driver-table'
 import type { EnginesModule } from '../engines/module'
 import type { HostsModule } from '../hosts/module'
 import type { Module } from '../module'
@@ -61,6 +62,7 @@ export class DiagnosisModule implements Module {
       recent: (clusterId) => this.clientErrors.recentActivity(clusterId),
       metrics: modules.engines.engineMetrics,
       hosts: (clusterId) => modules.hosts.used.statusesFor(clusterId),
+      rules: (clusterId) => engineOf({ engine: modules.clusters.describe(clusterId)?.kind ?? '' })?.rules ?? [],
     })
     this.changes = openChanges(modules)
     this.causes = openCauses(modules, this.logs)

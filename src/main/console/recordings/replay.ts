@@ -78,6 +78,7 @@ function pastHandlers(
         metrics: (clusterId) =>
           engineOf({ engine: get(clusterId)?.kind ?? '' })?.metrics?.filter((each) => typeof each !== 'string') ?? [],
         hosts: () => [],
+        rules: (clusterId) => engineOf({ engine: get(clusterId)?.kind ?? '' })?.rules ?? [],
       }),
     ),
     'health.at': ({ clusterId, atMs }) => ok(history.alerts.at(clusterId, atMs)),

@@ -6,7 +6,7 @@ import { HOSTS_HISTORY_ID } from '#contract/hosts'
 import { OpenBucket, type ActivityBucket } from '#core/activity'
 import { toJson, UNIT_MS } from '#core/base'
 import type { Sample } from '#core/observe'
-import { leader } from '#core/observe/cluster.fixture'
+import { leader, responding } from '#core/observe/cluster.fixture'
 import type { History } from '../../clusters/history'
 import {
   BLOCK_START as START,
@@ -17,6 +17,7 @@ import {
   writer,
 } from '../../clusters/history/activity.fixture'
 import { createTempHistory, type TempHistory } from '../../clusters/history/recorded.fixture'
+import { POSTGRES } from '../../engines/drivers/postgres/description'
 import { METRICS } from '../../engines/drivers/postgres/metrics'
 import { activityReader } from './handlers'
 import { withoutNames } from './without-names'
@@ -56,6 +57,7 @@ const read = (query: Partial<ActivityQuery>, recent: ActivityBucket[] = []) =>
     recent: () => recent,
     metrics: () => METRICS.filter((each) => typeof each !== 'string'),
     hosts: () => [{ name: 'db1', nodeIds: ['n1'] }],
+    rules: () => POSTGRES.rules,
   })({ clusterId: 'c1', ...PERIOD, ...query })
 
 async function report(query: Partial<ActivityQuery> = {}, recent: ActivityBucket[] = []): Promise<ActivityReport> {
@@ -173,6 +175,23 @@ test('long reads are listed once each, the longest first, and a viewer gets only
     statement: 'select count(*) from orders',
   })
   expect(toJson(withoutNames(named))).not.toMatch(/reports|select/)
+})
+
+test.each([
+  ['n2', { rule: 'postgres.replay-paused' }, /behind at .*, with the issue “Replay is paused”; shop-api was writing/],
+  ['n3', { rule: 'postgres.replay-paused' }, /behind at [^,]*; shop-api was writing/],
+  ['n2', { rule: 'postgres.lag-time', value: 1e9 }, /behind at [^,]*; shop-api was writing/],
+] as const)('the lag of n2, while %s reports %j', async (nodeId, reading, text) => {
+  const peakMs = FROM + MIN
+  history.recordExpected(
+    'c1',
+    START,
+    ['n2', 'n3'].map((id) => ({ id, name: id, endpoint: `${id}:1`, voter: true })),
+  )
+  history.record({ ...responding(nodeId), clusterId: 'c1', atMs: peakMs - 1_000, readings: [reading] })
+  sample({ nodeId: 'n1', peerId: 'n2', metric: 'lag-seconds' }, 15 * MIN, (atMs) => (atMs === peakMs ? 38 : 0))
+  record(bucketsFrom(START, 15 * MIN))
+  expect(activityFields(await report()).also[0]?.text.en).toMatch(text)
 })
 
 test('a slowdown ends with the period, although its last bucket has only begun', async () => {

@@ -1,11 +1,13 @@
 /** Handlers of contract/activity.ts. */
 import { PERIOD_MS_MAX, type activityContract, type ActivityQuery, type ActivityReport } from '#contract/activity'
+import type { EngineRule } from '#contract/engines'
 import type { ActivityBucket } from '#core/activity'
 import { fail, ok, t, type Result } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import type { ReadPast } from '../../clusters/history/reading/past'
 import type { ComparedMetric, MemberHost } from './metrics'
 import { PAST_ACTIVITY } from './read'
+import { replicationRules } from './replication'
 import { withoutNames } from './without-names'
 
 interface Sources {
@@ -15,6 +17,7 @@ interface Sources {
   readonly recent: (clusterId: string) => readonly ActivityBucket[]
   readonly metrics: (clusterId: string) => readonly ComparedMetric[]
   readonly hosts: (clusterId: string) => readonly MemberHost[]
+  readonly rules: (clusterId: string) => readonly EngineRule[]
 }
 
 export type ReadActivity = (
@@ -35,7 +38,8 @@ export const activityReader =
       .metrics(clusterId)
       .flatMap(({ name, title, unit, isUncompared }) => (isUncompared ? [] : { name, title, unit }))
     const hosts = sources.hosts(clusterId).map(({ name, nodeIds = [] }) => ({ name, nodeIds }))
-    return sources.read(PAST_ACTIVITY, { ...query, recent: sources.recent(clusterId), metrics, hosts }, signal)
+    const rules = replicationRules(sources.rules(clusterId))
+    return sources.read(PAST_ACTIVITY, { ...query, recent: sources.recent(clusterId), metrics, hosts, rules }, signal)
   }
 
 export const activityHandlers = (read: ReadActivity): Handlers<typeof activityContract> => ({

@@ -14,7 +14,7 @@ import { failureFindings } from './failures'
 import { changedMetrics, type ComparedMetric, type MemberHost } from './metrics'
 import type { Period } from './period'
 import { commitBuckets, commitSlowdowns, lagSeries, type ReadSamples } from './recorded'
-import { followFindings, lagFindings } from './replication'
+import { followFindings, lagFindings, type ReplicationRule } from './replication'
 import { slowFindings, summaryOf } from './report'
 import { gridOf, seriesOf, type Grid } from './series'
 import { isDetailed, StoredActivity } from './stored'
@@ -26,6 +26,7 @@ interface ActivityOrder extends ActivityQuery {
   readonly recent: readonly ActivityBucket[]
   readonly metrics: readonly ComparedMetric[]
   readonly hosts: readonly MemberHost[]
+  readonly rules: readonly ReplicationRule[]
 }
 
 /** The last bucket counts however little of it has passed, since it holds the present. */

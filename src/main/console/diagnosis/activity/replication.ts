@@ -1,13 +1,25 @@
 /** The findings about replication: the peaks of lag, and the clients of a former leader. */
 import type { ActivityFinding, ActivityQuery } from '#contract/activity'
 import type { Span } from '#contract/availability'
+import { raisesAlert, type EngineAlertRule, type EngineRule } from '#contract/engines'
 import type { SeriesPoints } from '#contract/history'
 import { followingIn, lagPeaksIn, workAtPeak, type ActivityBucket, type LagPeak, type LagSamples } from '#core/activity'
 import { UNIT_MS } from '#core/base'
-import { LAG_HISTORY_METRICS, LAG_UNITS, lagHistoryOf, lagLinesIn, lagStageOf } from '#core/observe'
+import type { NodeObservation } from '#core/observation'
+import {
+  DEFAULT_THRESHOLDS,
+  violatedRules,
+  LAG_HISTORY_METRICS,
+  LAG_UNITS,
+  lagHistoryOf,
+  lagLinesIn,
+  lagStageOf,
+} from '#core/observe'
 import { fullMomentAt, type Past } from '../../clusters/history/reading/past'
 
 type ReadBuckets = (span: Span) => readonly ActivityBucket[]
+
+export type ReplicationRule = Pick<EngineAlertRule, 'code' | 'title' | 'limit'>
 
 const POINTS_MAX = 1_000
 const PEAKS_MAX = 3
@@ -47,7 +59,32 @@ function exactTimeOf(past: Past, clusterId: string, peak: LagPeak, stepMs: numbe
   return points.find(({ value }) => value >= peak.value)?.atMs ?? peak.atMs
 }
 
-export function lagFindings(past: Past, query: ActivityQuery, before: Span, buckets: ReadBuckets): ActivityFinding[] {
+/** The rules that say more of a replica than that it lags. Those that state a cause come first. */
+export const replicationRules = (rules: readonly EngineRule[]): ReplicationRule[] =>
+  rules
+    .filter(raisesAlert)
+    .filter(({ shows, measuresLag }) => shows.includes('replication') && !measuresLag)
+    .sort((one, other) => Number(other.states === 'cause') - Number(one.states === 'cause'))
+    .map(({ code, title, limit }) => ({ code, title, limit }))
+
+function violatedBy(
+  nodeId: string,
+  observations: readonly NodeObservation[],
+  rules: readonly ReplicationRule[],
+): ReplicationRule | undefined {
+  const thresholds = { ...DEFAULT_THRESHOLDS, engineRules: Object.fromEntries(rules.map((each) => [each.code, each])) }
+  const codes = observations.flatMap((each) =>
+    violatedRules(each, thresholds).flatMap(([{ rule, about = each.nodeId }]) => (about === nodeId ? rule : [])),
+  )
+  return rules.find(({ code }) => codes.includes(code))
+}
+
+export function lagFindings(
+  past: Past,
+  query: ActivityQuery & { readonly rules: readonly ReplicationRule[] },
+  before: Span,
+  buckets: ReadBuckets,
+): ActivityFinding[] {
   const { clusterId, fromMs, toMs, nodeId: wantedId } = query
   const stepMs = Math.ceil((2 * (toMs - before.fromMs)) / POINTS_MAX)
   const peaks = lagPeaksIn(lagSamples(past, clusterId, { fromMs: before.fromMs, toMs }), fromMs)
@@ -60,11 +97,25 @@ export function lagFindings(past: Past, query: ActivityQuery, before: Span, buck
     const atMs = exactTimeOf(past, clusterId, peak, stepMs)
     const { observations } = fullMomentAt(past, clusterId, atMs + Math.ceil((2 * stepMs) / POINTS_MAX))
     const { stage } = lagStageOf(observations, nodeId) ?? {}
+    // A lag may still grow for a moment after its cause has gone.
+    const rising = fullMomentAt(past, clusterId, Math.ceil((onsetMs + atMs) / 2)).observations
+    const rule = violatedBy(nodeId, [...observations, ...rising], query.rules)
+    const issue = rule && { code: rule.code, title: rule.title }
     const around = buckets({ fromMs: onsetMs - UNIT_MS.min, toMs: Math.min(atMs + 1, onsetMs + AROUND_MS) })
     const work = workAtPeak({ ...peak, atMs }, around)
     const { unit: charted, peak: top } = lagHistoryOf(recorded, (id) => id === nodeId)
     const longest = charted === 'seconds' && top && { seconds: top.value, isEstimate: top.isEstimate }
-    return { kind: 'lag', nodeId, atMs, value, unit, ...(longest && { longest }), ...(stage && { stage }), ...work }
+    return {
+      kind: 'lag',
+      nodeId,
+      atMs,
+      value,
+      unit,
+      ...(longest && { longest }),
+      ...(stage && { stage }),
+      ...(issue && { issue }),
+      ...work,
+    }
   })
 }
 

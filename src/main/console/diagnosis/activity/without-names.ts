@@ -11,7 +11,7 @@ type FindingOf<Kind> = ActivityFinding extends infer Each
 
 const FINDING_FIELDS: { readonly [Kind in ActivityFinding['kind']]: readonly (keyof FindingOf<Kind>)[] } = {
   slow: ['holdup', 'nodeId', 'basis', 'latencyMs', 'usualMs', 'statements', 'share', 'standbyIds', 'fromMs', 'toMs'],
-  lag: ['nodeId', 'atMs', 'value', 'unit', 'stage'],
+  lag: ['nodeId', 'atMs', 'value', 'unit', 'stage', 'issue'],
   follow: ['formerId', 'leaderId', 'outcome', 'afterMs'],
   failing: ['nodeId', 'sinceMs', 'errorsPerSecond'],
   read: ['nodeId', 'atMs', 'ageMs'],
