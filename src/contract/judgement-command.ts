@@ -19,7 +19,14 @@ interface Command {
 const ON_HOST = ['save-writes', 'resume-process']
 
 /** The Health page opens with what these steps need. */
-const IN_ACTIVITY = ['writes-slow', 'writes-slower', 'undo-change', 'client-errors-rose', 'client-writes-failing']
+const IN_ACTIVITY = [
+  'writes-slow',
+  'writes-slower',
+  'examine-statement',
+  'undo-change',
+  'client-errors-rose',
+  'client-writes-failing',
+]
 
 function commandFor(
   { code, action, member }: NextStep,

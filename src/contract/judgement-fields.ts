@@ -4,7 +4,7 @@ import type { LocalizedMessage } from '#core/observe'
 import { formatNames } from '#core/observe/message-builders'
 import { formatBytes, formatDuration, messageText } from '#core/observe/messages'
 import { personOf } from './approvals'
-import { newMessages, QUOTATION_LINKS, type CountedLine, type Evidence } from './diagnosis'
+import { newMessages, QUOTATION_LINKS, quotedLines, type CountedLine, type Evidence } from './diagnosis'
 import { isSameAcknowledgement, type Acknowledgement, type Incident, type IncidentAccount } from './incidents'
 import {
   CLAIMS,
@@ -212,12 +212,16 @@ export function causeQuotation(
 const quoted = (line: CountedLine): LocalizedMessage =>
   message('field.cause.quotation', { text: truncate(entryText(line), QUOTED_CHARACTERS_MAX) })
 
-function causeContent({ cause, clues: [clue] = [] }: Judgement, evidence: Evidence | null | undefined): Content {
+function causeContent(
+  { cause, proofs, clues: [clue] = [] }: Judgement,
+  evidence: Evidence | null | undefined,
+): Content {
   const line = causeQuotation(cause, evidence)
   if (line?.link)
     return { value: quoted(line), detail: message(`field.cause.link.${line.link}`, { name: line.member }) }
   const links = DETAILING_LINKS[cause?.kind ?? '']
-  const detail = links && newMessages(evidence).find(({ link }) => link && links.includes(link))
+  const [statement] = cause?.kind === 'slow-statement' ? quotedLines(evidence, proofs?.cause[0]?.lineIds ?? []) : []
+  const detail = statement ?? (links && newMessages(evidence).find(({ link }) => link && links.includes(link)))
   const value = cause?.sentence ?? message('field.unknown')
   if (detail) return { value, detail: quoted(detail) }
   return {

@@ -8,6 +8,7 @@ import { boundedName } from './names'
 import { rounded } from './numbers'
 import { RecentActivity } from './recent'
 import { SlowWatch } from './slow-watch'
+import type { Slowness } from './slowness'
 
 /** A verdict stands this long while a responding member reports no counters. */
 const UNREAD_MS_MAX = 10_000
@@ -46,7 +47,7 @@ export class ClusterClients {
   readonly members = new Map<string, WatchedMember>()
   readonly activity: RecentActivity
   readonly #ports: Ports
-  readonly #slow = new SlowWatch()
+  readonly #slow: SlowWatch
   /** The member that last took writes for each seat. It stays when that member goes down. */
   readonly #seats = new Map<string, WatchedMember>()
   /** The sessions that wrote last, by member and id. */
@@ -54,6 +55,7 @@ export class ClusterClients {
 
   constructor(ports: Ports) {
     this.#ports = ports
+    this.#slow = new SlowWatch(ports.storedActivity)
     this.activity = new RecentActivity((bucket) => {
       if (bucket.takesWrites) this.#slow.judge(this.activity.closed)
       ports.onBucket(bucket)
@@ -97,6 +99,10 @@ export class ClusterClients {
       isFollower && verdict?.isInDoubt ? undefined : (verdict ?? (isTooEarly ? { isTooEarly } : undefined))
     const ofSpeed = this.#slow.verdictOn(nodeId)
     return ofSpeed ? { ...ofErrors, ...ofSpeed } : ofErrors
+  }
+
+  slownessOn(nodeId: string): Slowness | undefined {
+    return this.#slow.slownessOn(nodeId)
   }
 
   get isIdle(): boolean {

@@ -1,10 +1,12 @@
 /** Judges from a cluster's latest buckets whether writes keep being slow. */
-import { ACTIVITY_LIMITS, type ActivitySample, type ClientWrites, type SlowWrites } from '../observation'
+import { ACTIVITY_LIMITS, areMost, type ActivitySample, type ClientWrites, type SlowWrites } from '../observation'
 import { ageScaleOf, BUCKET_MS, type ActivityBucket } from './bucket'
-import { extentOf, isBaseline, slownessIn } from './slowness'
+import { extentOf, isBaseline, slownessIn, type Slowness } from './slowness'
 
 /** A slowdown begins once each of this many buckets shows it, and ends once none does. */
 const WINDOW_BUCKETS = 3
+/** Writes that are slow from the first poll on have been so for an unknown time already. */
+const FIRST_BUCKETS = 2
 /** A slowdown without a known wait is then taken for the new norm. */
 const OWN_SLOWDOWN_MS_MAX = 1_800_000
 /** A write is worth quicker polls from this multiple of the usual age on. */
@@ -27,9 +29,23 @@ export class SlowWatch {
   /** The buckets of a slowdown that has ended never become the baseline. */
   #slowMs = new Set<number>()
 
+  #slowdowns: readonly Slowness[] = []
+  readonly #storedBefore: (toMs: number) => readonly ActivityBucket[]
+
   #usualAgeMs = 0
   /** The members whose last poll caught an old write. */
   readonly #withOldWrite = new Set<string>()
+
+  /** `storedBefore` returns the last buckets of an earlier console. */
+  constructor(storedBefore: (toMs: number) => readonly ActivityBucket[] = () => []) {
+    this.#storedBefore = storedBefore
+  }
+
+  /** Returns the client's work behind the member's verdict. */
+  slownessOn(nodeId: string): Slowness | undefined {
+    const { holdup } = this.#verdicts.get(nodeId) ?? {}
+    return this.#slowdowns.find((each) => each.nodeId === nodeId && each.holdup === holdup)
+  }
 
   /** Call it with each poll of a member that takes writes. */
   note(nodeId: string, sample: ActivitySample | undefined): void {
@@ -54,27 +70,38 @@ export class SlowWatch {
   judge(buckets: readonly ActivityBucket[]): void {
     const toMs = (buckets.at(-1)?.fromMs ?? 0) + BUCKET_MS
     const fromMs = toMs - WINDOW_BUCKETS * BUCKET_MS
-    const before = this.#frozen ?? buckets.filter((each) => each.fromMs < fromMs && !this.#slowMs.has(each.fromMs))
     const period = buckets.filter((each) => each.fromMs >= fromMs)
+    const isFirstLook = period.length === buckets.length && slownessIn(period, []).length > 0
+    const before =
+      this.#frozen ??
+      (isFirstLook
+        ? this.#storedBefore(period[0]?.fromMs ?? fromMs)
+        : buckets.filter((each) => each.fromMs < fromMs && !this.#slowMs.has(each.fromMs)))
     const verdicts = new Map<string, SlowWrites>()
     const slowdowns = slownessIn(period, before).filter(({ isIsolated }) => !isIsolated)
     for (const { nodeId, holdup, latencyMs, usualMs, standbyIds, bucketsMs } of slowdowns) {
       const open = this.#verdicts.get(nodeId)
       const { sinceMs = bucketsMs[0] ?? fromMs } = open ?? {}
-      const isLasting = open?.holdup === holdup || bucketsMs.length >= WINDOW_BUCKETS
-      const isNorm = holdup === 'own' && (toMs - sinceMs > OWN_SLOWDOWN_MS_MAX || !isBaseline(before))
+      const extent = extentOf(slowdowns.filter((each) => each.nodeId === nodeId && each.holdup === holdup))
+      const lacksBaseline = holdup === 'own' && !isBaseline(before)
+      // After an idle time, long writes are a job that has begun.
+      const isUncompared = lacksBaseline && (open?.isUncompared ?? isFirstLook) && areMost(extent)
+      const isLasting = open?.holdup === holdup || bucketsMs.length >= (isUncompared ? FIRST_BUCKETS : WINDOW_BUCKETS)
+      const isNorm = (holdup === 'own' && toMs - sinceMs > OWN_SLOWDOWN_MS_MAX) || (lacksBaseline && !isUncompared)
       if (isNorm) this.#slowMs.clear()
       if (verdicts.has(nodeId) || !isLasting || isNorm || latencyMs < ACTIVITY_LIMITS.slowWriteMs) continue
       verdicts.set(nodeId, {
         holdup,
         sinceMs,
         latencyMs,
-        ...extentOf(slowdowns.filter((each) => each.nodeId === nodeId && each.holdup === holdup)),
+        ...extent,
+        ...(isUncompared && { isUncompared }),
         ...(usualMs && { usualMs }),
         ...(standbyIds && { standbyIds }),
       })
     }
     this.#verdicts = verdicts
+    this.#slowdowns = slowdowns
     this.#usualAgeMs = usualAgeIn(before)
     this.#frozen = verdicts.size > 0 ? before : undefined
     if (verdicts.size === 0) return

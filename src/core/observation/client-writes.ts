@@ -77,7 +77,13 @@ export interface SlowWrites {
   readonly statements?: number
   readonly share?: number
   readonly standbyIds?: readonly string[]
+  /** They have been this slow since the first poll, and no earlier speed is known. */
+  readonly isUncompared?: true
 }
+
+/** True if the slow writes stand for those of the member. */
+export const areMost = ({ statements, share }: Pick<SlowWrites, 'statements' | 'share'>): boolean =>
+  (statements ?? share) === undefined
 
 export interface ClientWrites {
   readonly failure?: ClientFailure

@@ -1,10 +1,10 @@
 /** The issue of writes that keep being slow. They succeed, so it is never critical. */
-import type { NodeObservation, SlowWrites } from '../observation'
+import { areMost, type NodeObservation, type SlowWrites } from '../observation'
 import { formatNames, message } from './message-builders'
 import type { ClusterDerivation, HealthIssue, Thresholds } from './types'
 
 export const WRITES_SLOW = 'writes-slow'
-export const WRITES_SLOWER = 'writes-slower'
+const WRITES_SLOWER = 'writes-slower'
 
 export const isSlowness = (code: string): boolean => code === WRITES_SLOW || code === WRITES_SLOWER
 
@@ -12,7 +12,8 @@ export const isSlowness = (code: string): boolean => code === WRITES_SLOW || cod
 const shown = (ms: number): number => (ms < 1_000 ? Math.ceil(ms) : 1_000 * Math.round(ms / 1_000))
 
 /** Which writes the sentence speaks of, as the end of its key. */
-function subjectOf({ holdup, statements, share }: SlowWrites, namesStandbys: boolean): string {
+function subjectOf({ holdup, statements, share, isUncompared }: SlowWrites, namesStandbys: boolean): string {
+  if (isUncompared) return '.uncompared'
   if (holdup === 'standby') return namesStandbys ? '.standby' : '.unnamed'
   if (holdup === 'lock' && statements === 1) return '.one'
   return (holdup === 'own' ? '' : `.${holdup}`) + (share === undefined ? '' : '.share')
@@ -28,14 +29,14 @@ export function slowIssuesOf(
   const { holdup, latencyMs, usualMs, statements, share, standbyIds = [] } = clientWrites.slow
   const limit = holdup === 'own' ? slowWriteMs : slowWaitMs
   if (latencyMs < limit) return []
-  const code = holdup === 'own' ? 'writes-slower' : WRITES_SLOW
+  const code = holdup === 'own' ? WRITES_SLOWER : WRITES_SLOW
   const topic = holdup === 'own' ? code : `${code}.${holdup}`
   const standbys = standbyIds.flatMap((standbyId) => topology.nodes.find(({ id }) => id === standbyId) ?? [])
   return [
     {
       key: `${code}:${nodeId}`,
       code,
-      severity: holdup === 'own' ? 'info' : 'warning',
+      severity: holdup === 'own' && !areMost(clientWrites.slow) ? 'info' : 'warning',
       clusterId,
       nodeId,
       by: [nodeId],

@@ -178,6 +178,11 @@ export const STEPS = {
     text: t`Assign the cloned server a unique ID, and restart its replication.`,
     opens: 'replication',
   },
+  examineStatement: {
+    code: 'examine-statement',
+    text: t`Look at the client’s slow statement on {name}: its plan, its indexes and its triggers.`,
+    opens: 'health',
+  },
   avoidCommand: {
     code: 'avoid-command',
     text: t`Stop clients from running the slow command {command} on {name}.`,

@@ -83,4 +83,11 @@ export const OUTCOMES = [
     text: t`{names} will stop writes soon, to prevent transaction ID wraparound.`,
     repair: LOG_STEPS.vacuum,
   },
+  {
+    kind: 'slow-statement',
+    leadsTo: ['writes'],
+    evidence: 'current',
+    text: t`A client’s statement is slow on {names}.`,
+    step: STEPS.examineStatement,
+  },
 ] as const satisfies readonly Cause[]

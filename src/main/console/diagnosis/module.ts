@@ -65,7 +65,7 @@ export class DiagnosisModule implements Module {
       rules: (clusterId) => engineOf({ engine: modules.clusters.describe(clusterId)?.kind ?? '' })?.rules ?? [],
     })
     this.changes = openChanges(modules)
-    this.causes = openCauses(modules, this.logs)
+    this.causes = openCauses(modules, this.logs, this.clientErrors)
   }
 
   handlers() {

@@ -3,6 +3,7 @@ import type { Translations } from '#core/base'
 import type { Discarded } from '#core/leadership'
 import type { EventKind } from '#contract/log-timeline'
 import type { LogEntry, LogSeverity } from '#contract/logs'
+import type { Slowness } from '#core/activity'
 import type { NodeObservation } from '#core/observation'
 import type { Fault, LoggedKind } from '#core/observe/causes'
 
@@ -66,6 +67,8 @@ export interface CounterSource {
   readonly observation: NodeObservation
   /** Its last response before it fell silent, if it has just returned. */
   readonly beforeSilence: Pick<NodeObservation, 'atMs' | 'extras'> | null
+  /** What has made its writes slow, if they are. */
+  readonly slowness?: Slowness | undefined
   /** Earlier events are too old for the incident. */
   readonly fromMs: number
   /** Reads what is too costly for a poll, through the driver's read-only control. */

@@ -21,10 +21,17 @@ const logWentBack: CounterRule = ({ observation: { groups, atMs } }) =>
     return why ? { kind: 'log-went-back', atMs, text: [position, why.setting].flat().join(' ') } : []
   })
 
+const slowStatement: CounterRule = ({ slowness }) => {
+  const { holdup, client, statement, table, plan } = slowness ?? {}
+  const work = [client?.application || client?.user, plan, statement ?? table].filter(Boolean)
+  return holdup === 'own' && (statement ?? table) ? [{ kind: 'slow-statement', text: work.join(': ') }] : []
+}
+
 const SHARED_COUNTERS = [
   metricAtLeast('slow-disk', 'flush-sustained-ms', SLOW_FLUSH_MS),
   rejectedConnections,
   logWentBack,
+  slowStatement,
 ]
 
 /** Returns the first counter of each kind so far. A read that fails ends no state. */

@@ -1,10 +1,8 @@
 /** Joins the findings about all members into one chain. A pure function of the capture, so that it can be replayed. */
 import { isDeepStrictEqual } from 'node:util'
 import type { CauseLink, Diagnosis, UnreadSource } from '#contract/diagnosis'
-import { SLOW_MS } from '#core/activity'
 import { templateOf } from '#core/evidence'
-import { causeByKind, CONSEQUENCES } from '#core/observe/causes'
-import { WRITES_SLOWER } from '#core/observe/slow-writes'
+import { causeByKind, CONSEQUENCES, OUTCOMES } from '#core/observe/causes'
 import type { CauseTable } from '../../engines/cause-table'
 import { isNamedIn } from '../changes/naming'
 import { TIMING, type Capture } from './capture'
@@ -175,15 +173,12 @@ function covers({ untilMs = Infinity }: Capture['lostStores'][number], capture: 
   return !isLeaderDown && untilMs >= Math.min(sinceMs, failingSinceMs ?? Infinity) - slackMs
 }
 
-/** Returns the changes that the clients' error names, or else a statement that is slow. */
-function namedChangesOf({ changes = [], codes, members }: Capture, quotations: readonly Quoted[]): string[] {
-  const sessions = codes.includes(WRITES_SLOWER) ? members.flatMap((each) => each.sessions?.sessions ?? []) : []
+/** Returns the changes that are named in the clients' error, or in the lines of an outcome such as a slow statement. */
+function namedChangesOf({ changes = [] }: Capture, found: readonly Finding[], quotations: readonly Quoted[]): string[] {
   const texts = [
-    ...quotations.flatMap(({ link, line }) => (link === 'clients' ? line.message : [])),
-    ...sessions.flatMap(({ state, stateMs, statement }) =>
-      state !== 'idle' && (stateMs ?? 0) >= SLOW_MS ? (statement ?? []) : [],
-    ),
-  ]
+    ...quotations.flatMap(({ link, line }) => (link === 'clients' ? line : [])),
+    ...found.flatMap(({ key, lines }) => (OUTCOMES.some((kind) => kind === key) ? lines : [])),
+  ].map(({ message }) => message)
   return changes.flatMap((change) => (texts.some((text) => isNamedIn(text, change)) ? change.metric : []))
 }
 
@@ -234,7 +229,7 @@ export function diagnose(capture: Capture, tables: Tables, willReadAgain = false
   const isRepeated = ({ sentence }: CauseLink, at: number): boolean =>
     at < (capture.earlier?.length ?? 0) &&
     links.slice(at + 1).some((each) => isDeepStrictEqual(each.sentence, sentence))
-  const namedChanges = namedChangesOf(capture, quotations)
+  const namedChanges = namedChangesOf(capture, found, quotations)
   return {
     chain: links.filter((link, at) => !isRepeated(link, at)).slice(0, SHOWN.linksMax),
     unread: [...unreadOf(capture), ...uncomparedOf(capture)],

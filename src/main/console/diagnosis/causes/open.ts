@@ -5,6 +5,7 @@ import type { EnginesModule } from '../../engines/module'
 import type { HostsModule } from '../../hosts/module'
 import { operationSettingsCollection } from '../../operations/settings'
 import type { PlatformModule } from '../../platform/module'
+import type { ClientErrors } from '../client-errors'
 import type { Logs } from '../logs'
 import { readSessions } from '../sessions/handlers'
 import { Causes } from '.'
@@ -17,7 +18,7 @@ interface Needs {
   readonly engines: EnginesModule
 }
 
-export function openCauses(modules: Needs, logs: Logs): Causes {
+export function openCauses(modules: Needs, logs: Logs, clients: Pick<ClientErrors, 'slownessOn'>): Causes {
   const { platform, clusters, engines, hosts } = modules
   const stored = clusters.recorder.history?.incidents
   return new Causes({
@@ -68,6 +69,7 @@ export function openCauses(modules: Needs, logs: Logs): Causes {
         ? null
         : readSessions(modules, clusterId, nodeId, signal)
     },
+    slowness: (...member) => clients.slownessOn(...member),
     inspect: (...request) => engines.inspect(...request),
     takeTurn: () => platform.spareTime.takeTurn('evidence'),
     load: (incidentId) => stored?.capture(incidentId),

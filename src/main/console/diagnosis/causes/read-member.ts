@@ -1,6 +1,7 @@
 /** Reads one member's host, logs, sessions and counters, and adds them to what is saved about it. */
 import type { LogEntry, LogExcerpt, LogQuery } from '#contract/logs'
 import type { MemberSessions } from '#contract/sessions'
+import type { Slowness } from '#core/activity'
 import { errorText, localize, mapText, redactMessage, type Result } from '#core/base'
 import type { MemberHostState } from '#core/host'
 import type { NodeObservation } from '#core/observation'
@@ -25,6 +26,7 @@ export interface Readers {
   readonly onHost: (clusterId: string, nodeId: string, script: string, signal: AbortSignal) => Promise<string | null>
   /** Null if the engine has none. Rejects if they are unreadable. */
   readonly sessions: (clusterId: string, nodeId: string, signal: AbortSignal) => Promise<MemberSessions | null>
+  readonly slowness?: (clusterId: string, nodeId: string) => Slowness | undefined
   readonly inspect: <Control, Value>(
     clusterId: string,
     nodeId: string,
@@ -206,6 +208,7 @@ async function readEngine(member: OpenMember, { readers, table, sighting, sinceM
   member.counters = await readCounters(member.counters ?? [], table, {
     observation,
     beforeSilence: hasJustReturned ? beforeSilence : null,
+    slowness: readers.slowness?.(member.clusterId, member.nodeId),
     fromMs: sinceMs - TIMING.togetherMs,
     inspect: (read) => readers.inspect(member.clusterId, member.nodeId, signal, read),
   })

@@ -2,7 +2,14 @@
  * Watches the clients of each cluster, and reads its logs when their writes collapse. The verdicts are added to the
  * observations, so that history replays them.
  */
-import { ClusterClients, type ActivityBucket, type LogRange, type LogReading, type WatchedMember } from '#core/activity'
+import {
+  ClusterClients,
+  type ActivityBucket,
+  type LogRange,
+  type LogReading,
+  type Slowness,
+  type WatchedMember,
+} from '#core/activity'
 import { isDown, type NodeObservation, type ProgressFacts } from '#core/observation'
 import { isStoppedByCluster, type ClusterDerivation } from '#core/observe'
 import { takesWrites } from '#core/progress'
@@ -88,6 +95,10 @@ export class ClientErrors {
   /** The buckets of the last minutes, also those that are not complete yet. */
   recentActivity(clusterId: string): ActivityBucket[] {
     return this.#clusters.get(clusterId)?.activity.all ?? []
+  }
+
+  slownessOn(clusterId: string, nodeId: string): Slowness | undefined {
+    return this.#clusters.get(clusterId)?.slownessOn(nodeId)
   }
 
   isInDoubt(clusterId: string): boolean {

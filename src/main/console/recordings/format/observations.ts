@@ -201,7 +201,7 @@ const clientWrites = fields(
     ...all(clientFailure, 'failure', 'coincidence'),
     slow: fields(
       { holdup: code, sinceMs: time, latencyMs: number },
-      { ...all(number, 'usualMs', 'statements', 'share'), standbyIds: v.array(id) },
+      { ...all(number, 'usualMs', 'statements', 'share'), standbyIds: v.array(id), isUncompared: flag },
     ),
     hasOldWrite: flag,
     silence: fields({ sinceMs: time, earlierPerSecond: number }),

@@ -3,7 +3,7 @@ import type { CauseLink } from '#contract/diagnosis'
 import type { JudgedCause } from '#contract/judgement'
 import { judgementMessage } from '#contract/judgement-messages'
 import { CLIENT_WRITES_FAILING, isEngineRule, sharedRule, type LocalizedMessage } from '#core/observe'
-import { causeByKind, isMismatch } from '#core/observe/causes'
+import { causeByKind, isMismatch, OUTCOMES } from '#core/observe/causes'
 import { TIMING } from '#console/diagnosis/causes/capture'
 import { isMisdirected, symptomsOf } from '#console/diagnosis/causes/symptoms'
 import { alertRuleAdvising, engineRuleAdvising, traitsOf } from '#console/engines/rule-records'
@@ -120,8 +120,11 @@ export function leadingCauseOf(
     return { cause: NO_CAUSE, clues: [] }
   const [first] = standingCausesOf(record, effects, chain)
   const root = fault ?? (first && keptDownBy(record, chain, first)) ?? first
-  // The chain has only links that are tied to the symptom.
-  const linked = root ? [{ claim: causeOfLink(root), tests: { onset: true, place: true, fit: true } }] : []
+  // The chain has only links that are tied to the symptom. An outcome is that symptom's other side, with no onset.
+  const isOutcome = OUTCOMES.some((kind) => kind === root?.kind)
+  const linked = root
+    ? [{ claim: causeOfLink(root), tests: { ...(!isOutcome && { onset: true }), place: true, fit: true } }]
+    : []
   // These only narrow the cause down.
   const partial = [lagCauseOf(record), partialCauseOf(chain)].flatMap((claim) =>
     claim ? { claim, tests: { fit: true } } : [],
