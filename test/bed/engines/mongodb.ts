@@ -1,6 +1,6 @@
-/** A replica set without access control. A statement is a command in JSON, on `admin` unless it has `$db`. */
+/** A replica set without access control. A statement is a command in Extended JSON, on `admin` unless it has `$db`. */
 import { on } from 'node:events'
-import { deserialize, serialize } from 'bson'
+import { deserialize, EJSON, serialize } from 'bson'
 import { initiateCommand, serveMongodb } from '../../recipes/mongodb'
 import { hasMongodb } from '../../integration/engines/support/mongodb'
 import { BULK, MEMBERS, type Engine } from '../engine'
@@ -30,7 +30,7 @@ export const mongodb: Engine = {
   async logIn(socket) {
     const chunks = on(socket, 'data')
     return async (statement) => {
-      const command = JSON.parse(statement)
+      const command = EJSON.parse(statement, { useBigInt64: true })
       const request = Buffer.concat([
         Buffer.alloc(OP_MSG.headerBytes),
         serialize({ ...command, $db: command.$db ?? 'admin' }),

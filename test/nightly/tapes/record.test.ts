@@ -7,6 +7,7 @@ import {
   estatePatroni,
   estateSentinel,
   etcd,
+  galera,
   mariadb,
   mongodb,
   mysql,
@@ -20,7 +21,19 @@ import { Site } from '../../bed/site'
 import { isChosen, SITUATIONS } from '../../tapes/situations'
 import { Taping, writerRecordOf } from '../../tapes/taping'
 
-const ENGINES = [postgres, patroni, redis, sentinel, mariadb, mysql, mongodb, etcd, estatePatroni, estateSentinel]
+const ENGINES = [
+  postgres,
+  patroni,
+  redis,
+  sentinel,
+  mariadb,
+  galera,
+  mysql,
+  mongodb,
+  etcd,
+  estatePatroni,
+  estateSentinel,
+]
 const PACE = { clients: 1, writeMs: 200, retryMs: 400, reconnectMs: 5_000 }
 
 const filters = process.env['SITUATIONS']?.match(/[^,]+/g) ?? []
