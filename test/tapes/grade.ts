@@ -4,6 +4,7 @@ import { awaitsAcknowledgement } from '#contract/health'
 import type { Judgement } from '#contract/judgement'
 import { causeByKind, CONSEQUENCES } from '#core/observe/causes'
 import { failedLoginsIn } from './console'
+import { isGradedByCulprit, marksOfCulprit } from './grade-culprit'
 import { marksOfRow } from './grade-row'
 import type { Mode } from './modes'
 import type { Replay, Verdict } from './replay'
@@ -113,6 +114,7 @@ function* marksOfLoss({ incidents, alerts }: Verdict, { truth: { losesData }, mo
 export function* marksOf({ verdict, snapshots }: Pick<Replay, 'verdict' | 'snapshots'>, facts: Facts): Iterable<Mark> {
   const { row } = facts.truth
   if (row) return yield* marksOfRow(verdict, facts.mode === 'late' ? { ...row, ...row.late } : row)
+  if (isGradedByCulprit(facts.mode, facts.truth)) return yield* marksOfCulprit(verdict, facts.truth)
   if (facts.truth.isHarmless) return yield* marksOfHarmless(snapshots, facts)
   if (facts.mode === 'no-patterns') {
     if (!quotesDecisiveLine(verdict, facts.truth)) yield ['unknown', 'the decisive line is not quoted']

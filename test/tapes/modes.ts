@@ -8,8 +8,12 @@ export const MODES = {
   'no-hosts': 'without host access',
   'no-patterns': 'decisive line quoted without fault patterns',
   restarted: 'restarted during the fault',
+  'no-rules': 'watched without rules and patterns',
+  'no-rules-late': 'attached late without rules and patterns',
 } as const
 export type Mode = keyof typeof MODES
+
+export const lacksRules = (mode: Mode): boolean => mode === 'no-rules' || mode === 'no-rules-late'
 
 const CLOSED_AHEAD_MS = 2_000
 const RESTART_MS = 2_000
@@ -17,13 +21,22 @@ const RESTART_MS = 2_000
 const TAIL_MS = 1_000
 
 /** Polls are most of a replay's cost, so only `watched` and `restarted` have the default interval. */
-export const POLL_SECONDS: Partial<Record<Mode, number>> = { late: 1, closed: 1, 'no-hosts': 2, 'no-patterns': 2 }
+export const POLL_SECONDS: Partial<Record<Mode, number>> = {
+  late: 1,
+  closed: 1,
+  'no-hosts': 2,
+  'no-patterns': 2,
+  'no-rules': 1,
+  'no-rules-late': 1,
+}
 
-export function modesOf({ cues }: Tape, { row, decisiveLine, isHarmless }: Truth): Mode[] {
+export function modesOf({ cues }: Tape, { row, decisiveLine, isHarmless, culprit, hasOnlyCulprit }: Truth): Mode[] {
   if (row) return cues.attach < cues.heal ? ['watched', 'late'] : ['watched']
+  if (hasOnlyCulprit) return ['watched', 'late', 'no-rules', 'no-rules-late']
   const modes: Mode[] = ['watched', 'late', 'closed', 'no-hosts']
   if (decisiveLine) modes.push('no-patterns')
   if (!isHarmless) modes.push('restarted')
+  if (culprit) modes.push('no-rules', 'no-rules-late')
   return modes
 }
 
@@ -63,8 +76,6 @@ export function scheduleOf(mode: Mode, { start, fault, attach, heal, reopen, end
     ]
     return { spans, verdictMs: heal }
   }
-  return {
-    spans: [{ fromMs: mode === 'late' ? attach : start, toMs: mode === 'watched' ? endMs : heal }],
-    verdictMs: heal,
-  }
+  const isLate = mode === 'late' || mode === 'no-rules-late'
+  return { spans: [{ fromMs: isLate ? attach : start, toMs: mode === 'watched' ? endMs : heal }], verdictMs: heal }
 }

@@ -4,11 +4,12 @@ import { parseArgs } from 'node:util'
 const USAGE = `npm run replay -- [NAME...] [OPTION...]
 
 A NAME is a tape such as redis.full-disk, an engine such as redis, a situation such as full-disk, or agreement.
+The NAME culprit is every tape that has the modes no-rules and no-rules-late.
 
   --quick         one tape of each engine
   --common        the commonest faults, as in npm run test:full
   --skip NAME     leave out these tapes
-  --mode MODE     only watched, late, closed, no-hosts, no-patterns or restarted
+  --mode MODES    only these: watched,late,closed,no-hosts,no-patterns,restarted,no-rules,no-rules-late
   --show          print the transcripts and unrecorded requests, and save each verdict in test-results/replay
   --complete      fail if a tape lacks a request
   --parallel      share the tapes among one process for each core. Each prints its own scorecard
@@ -18,7 +19,7 @@ A NAME is a tape such as redis.full-disk, an engine such as redis, a situation s
   --adopt         add the tapes in test-results/tapes whose replay agrees with their live run
   --planted       check that each planted bug fails a replay
   --perturb       run seeded variants of the tapes instead. A NAME may also be a variant, such as
-                  postgres.kill/late/noise/3. MODE may also be files, and --quick is a fixed sample
+                  postgres.kill/late/noise/3. MODES is one mode or files, and --quick is a fixed sample
   --change KINDS  with --perturb: only these rows or kinds of change, such as removal or zone,clone`
 
 const FLAGS = [

@@ -58,6 +58,7 @@ const VERDICTS = 'test-results/replay'
 const SHOWN_CHARACTERS_MAX = 240
 
 const options = readOptions()
+const chosenModes: string[] | undefined = options.mode?.split(',')
 const isAdopting = options.adopt || options.record
 const isRewriting = isAdopting || options.rewrite
 const folder = isAdopting ? FOLDERS.fresh : FOLDERS.accepted
@@ -101,8 +102,8 @@ async function check(name: string): Promise<void> {
   const replays = new Map<Mode, Replay>()
   const own: Partial<Record<Mode, Grade>> = {}
   const sections: string[] = []
-  for (const mode of modesOf(tape, truth).filter((each) => each === (options.mode ?? each))) {
-    const played = await replay(tape, mode, truth.showsActivity && mode === 'watched')
+  for (const mode of modesOf(tape, truth).filter((each) => chosenModes?.includes(each) ?? true)) {
+    const played = await replay(tape, mode, truth)
     const [now, reason] = grade(played, { ...tape, truth, mode })
     const before = baseline.get(name)?.[mode]
     const section = `# ${mode}: ${now}${reason && ` (${reason})`}\n${played.transcript.join('\n')}\n`
@@ -163,7 +164,7 @@ const names = globSync(`*${EXTENSION}`, { cwd: folder })
   .sort()
 for (const filter of isAdopting ? [] : filters)
   if (!names.some((name) => isChosen(name, [filter]))) exitWithUsage(`No tape in ${folder} matches ${filter}.`)
-if (options.mode !== undefined && !(options.mode in MODES)) exitWithUsage(`There is no mode ${options.mode}.`)
+for (const mode of chosenModes ?? []) if (!(mode in MODES)) exitWithUsage(`There is no mode ${mode}.`)
 if (options.mode !== undefined && isRewriting) exitWithUsage('A transcript has all modes, so omit --mode to renew it.')
 for (const name of baseline.keys()) {
   if (existsSync(tapeFile(FOLDERS.accepted, name))) continue

@@ -11,10 +11,11 @@ import { sleep } from '#console/platform/time/wait'
 import { describeActivity } from './activity'
 import { connectDeck } from './adapters'
 import { createHome, incidentsSince, openConsole, type Snapshot, type TapeConsole } from './console'
-import { POLL_SECONDS, scheduleOf, setupOf, type Mode } from './modes'
-import { withoutFaultPatterns } from './patterns'
+import { firstClueOf, isGradedByCulprit } from './grade-culprit'
+import { lacksRules, POLL_SECONDS, scheduleOf, setupOf, type Mode } from './modes'
+import { withoutEngineRules, withoutFaultPatterns } from './patterns'
 import { Player } from './player'
-import { REDACTED_PASSWORD, type Tape } from './tape'
+import { REDACTED_PASSWORD, type Tape, type Truth } from './tape'
 import { Transcript } from './transcript'
 import { onVirtualTime } from './virtual-time'
 
@@ -56,7 +57,7 @@ async function activitySince({ call, clusterId }: TapeConsole, fromMs: number): 
   return describeActivity(await call('activity.readNamed', query))
 }
 
-async function play(tape: Tape, mode: Mode, home: string, showsActivity: boolean): Promise<Replay> {
+async function play(tape: Tape, mode: Mode, home: string, truth: Truth): Promise<Replay> {
   const { spans, verdictMs } = scheduleOf(mode, tape.cues)
   const setup = setupOf(mode, tape.setup)
   const stepMs = 1_000 * (POLL_SECONDS[mode] ?? 1)
@@ -87,9 +88,12 @@ async function play(tape: Tape, mode: Mode, home: string, showsActivity: boolean
       verdict = await verdictOf(running, snapshot, tape.cues.fault)
       for (const { member, message } of verdict.evidence.flatMap(newMessages))
         transcript.add(verdictMs, 'quote', `${member}: ${truncate(message, QUOTED_CHARACTERS_MAX)}`)
-      if (tape.truth?.row && snapshot.summary)
+      const isByCulprit = isGradedByCulprit(mode, truth)
+      for (const clue of isByCulprit ? verdict.incidents.flatMap(({ judgement }) => firstClueOf(judgement) ?? []) : [])
+        transcript.add(verdictMs, 'clue', `${clue.kind}: ${formatInEnglish(clue.sentence)}`)
+      if ((tape.truth?.row || isByCulprit) && snapshot.summary)
         transcript.add(verdictMs, 'says', formatInEnglish(snapshot.summary.sentence))
-      if (showsActivity)
+      if (truth.showsActivity && mode === 'watched')
         for (const line of await activitySince(running, tape.cues.fault)) transcript.add(verdictMs, 'activity', line)
       transcript.add(verdictMs, 'console', 'is graded')
     }
@@ -109,11 +113,11 @@ async function play(tape: Tape, mode: Mode, home: string, showsActivity: boolean
   }
 }
 
-export async function replay(tape: Tape, mode: Mode, showsActivity = false): Promise<Replay> {
+export async function replay(tape: Tape, mode: Mode, truth: Truth = {}): Promise<Replay> {
   const home = createHome(SCRATCH, REDACTED_PASSWORD)
-  const run = () =>
-    onVirtualTime(tape.cues.start, tape.cues.end + SHUTDOWN_MS_MAX, () => play(tape, mode, home, showsActivity))
+  const run = () => onVirtualTime(tape.cues.start, tape.cues.end + SHUTDOWN_MS_MAX, () => play(tape, mode, home, truth))
   try {
+    if (lacksRules(mode)) return await withoutEngineRules(run)
     return await (mode === 'no-patterns' ? withoutFaultPatterns(run) : run())
   } finally {
     rmSync(home, { recursive: true, force: true })

@@ -74,6 +74,12 @@ export interface Truth {
   readonly steps?: readonly string[]
   /** Matches the log line that tells an operator what is wrong. */
   readonly decisiveLine?: RegExp
+  /** The writer suffered while a leader responded. Matches an English statement that names the injected fault. */
+  readonly culprit?: RegExp
+  /** Matches a statement about a harmless disturbance at the same time. */
+  readonly bystander?: RegExp
+  /** Every mode is graded by `culprit` alone, and only a watching and a late console are replayed. */
+  readonly hasOnlyCulprit?: true
   /** A process ended abruptly, or could not start. A console that was closed must report that. */
   readonly isCrash?: true
   /** Whether the primary returned without data that it had replicated. Omitted if that is not graded. */

@@ -1,6 +1,7 @@
 /** Names and chooses the variants. A name is `TAPE/WAY/KIND/SEED`, and says all that is needed to run one. */
 import { crc32 } from 'node:zlib'
 import { seededRandom, type Random } from '#core/base'
+import { SITUATIONS } from '../situations'
 import { pick, type Changes, type Way } from './change'
 import { LOAD } from './load'
 import { NOISE } from './noise'
@@ -42,6 +43,7 @@ export function variantNamed(name: string): Variant | undefined {
 
 /** A tape's variants depend on no other tape. They share two modes, since each needs a replay of the unchanged tape. */
 export function variantsOf(tapeName: string): Variant[] {
+  if (SITUATIONS[tapeName]?.hasOnlyCulprit) return []
   const isAgreement = tapeName.endsWith('.agreement')
   const modes = isAgreement ? ['watched'] : ['late', pick(['watched', 'closed', 'closed'], randomFor(tapeName))]
   return Object.entries(isAgreement ? REPLIES : CHANGES).flatMap(([kind, { row, ways }]) => {

@@ -20,6 +20,8 @@ const SELL = shop({ update: 'stock', updates: [{ q: { sku: 7 }, u: { $inc: { sol
 /** Each write of the application updates a document, whose index is hidden. Slower writes alone are no incident. */
 const COLLECTION_SCAN: Situation = {
   isHarmless: true,
+  culprit:
+    /COLLSCAN|collection scan|shop\.stock|by_sku|(documents|objects) (examined|scanned)|(examined|scanned) .*documents|scanned_?objects/i,
   showsActivity: true,
   healthyMs: 27_000,
   async prepare({ db }, leader) {

@@ -4,15 +4,15 @@ import { DAY_MS, HARMLESS_DAYS, liveThrough, setUpDay } from '../../bed/client-e
 import type { Situation, Situations } from './situation'
 
 const TAPED_FAULTS = {
-  postgres: 'dropped-index',
-  mysql: 'renamed-table',
-  redis: 'wrong-type',
-  mongodb: 'added-validator',
-}
+  postgres: ['dropped-index', /statement.timeout|by_id|update stock/i],
+  mysql: ['renamed-table', /doesn't exist|ER_NO_SUCH_TABLE|\b1146\b/],
+  redis: ['wrong-type', /WRONGTYPE/],
+  mongodb: ['added-validator', /validat(ion|or)/i],
+} as const
 
-const faults = Object.entries(TAPED_FAULTS).map(([engine, name]): [string, Situation] => [
+const faults = Object.entries(TAPED_FAULTS).map(([engine, [name, culprit]]): [string, Situation] => [
   `${engine}.${name}`,
-  { ...CLIENT_FAULTS[engine]![name]!, healthyMs: 20_000, faultMs: 45_000, showsActivity: true },
+  { ...CLIENT_FAULTS[engine]![name]!, culprit, healthyMs: 20_000, faultMs: 45_000, showsActivity: true },
 ])
 
 const days = Object.entries(HARMLESS_DAYS).map(([engine, day]): [string, Situation] => [

@@ -1,11 +1,13 @@
 import { FAULTS } from '../../bed/causes/faults'
 import { powerOff } from '../../bed/outages'
-import { restartAfter, runOn, statements, type Situation, type Situations } from './situation'
+import { HELD_LOCK, restartAfter, runOn, statements, type Situation, type Situations } from './situation'
 
 const shared = (name: string, more: Partial<Situation> = {}) => ({ ...FAULTS[name], ...more }) as Situation
 
 const KILL = shared('kill', { isCrash: true })
 const FULL_DISK = shared('full-disk', { decisiveLine: /No space left on device|is full/i })
+/** The server goes on responding. */
+const SURVIVED_FULL_DISK = { ...FULL_DISK, culprit: /no space left|disk .*\bfull\b/i }
 const badSetting = (decisiveLine: RegExp): Situation => shared('bad-setting', { decisiveLine, isCrash: true })
 
 /** The shutdown before it is true, and explains nothing. */
@@ -43,11 +45,12 @@ const SHARED_HOST_DOWN: Situation = {
 }
 
 /** The server is healthy, and rejects every write of the application. */
-const rejectedWrites = (begin: Situation['begin'], decisiveLine?: RegExp): Situation => ({
+const rejectedWrites = (begin: Situation['begin'], decisiveLine: RegExp): Situation => ({
   healthyMs: 20_000,
   faultMs: 45_000,
   begin,
-  ...(decisiveLine && { decisiveLine }),
+  decisiveLine,
+  culprit: decisiveLine,
 })
 
 const CONFLICTING_ROW: Situation = {
@@ -135,8 +138,8 @@ export const FAULT_SITUATIONS: Situations = {
     },
   },
   'postgres.freeze': shared('freeze'),
-  'postgres.lock-queue': shared('lock-queue'),
-  'postgres.full-disk': FULL_DISK,
+  'postgres.lock-queue': shared('lock-queue', { culprit: HELD_LOCK }),
+  'postgres.full-disk': SURVIVED_FULL_DISK,
   'postgres.bad-setting': badSetting(/invalid value for parameter "work_mem"/),
   'postgres.open-data-directory': OPEN_DATA_DIRECTORY,
   'postgres.bad-hba-everywhere': failedStart(
@@ -182,7 +185,7 @@ export const FAULT_SITUATIONS: Situations = {
 
   'sentinel.kill': KILL,
   'sentinel.bad-setting': badSetting(/FATAL CONFIG FILE ERROR|argument must be a memory value/),
-  'redis.full-disk': FULL_DISK,
+  'redis.full-disk': SURVIVED_FULL_DISK,
   'redis.port-in-use': PORT_IN_USE,
   'redis.corrupt-aof': failedStart('corrupt', /Bad file format/, withGarbageIn('$(ls appendonlydir/*.incr.aof)')),
   'redis.replication-login': outdatedLogin(
@@ -191,6 +194,7 @@ export const FAULT_SITUATIONS: Situations = {
   ),
   'redis.maxmemory': {
     causes: ['memory-limit'],
+    culprit: /maxmemory|\bOOM\b|memory limit/,
     begin: statements(['config set maxmemory 1'], ['config set maxmemory 0']),
   },
 
@@ -206,6 +210,7 @@ export const FAULT_SITUATIONS: Situations = {
   ),
   'mariadb.rotated-password': {
     ...rejectedWrites(statements(["ALTER USER app IDENTIFIED BY 'rotated'"], []), /Access denied for user/),
+    culprit: /access.denied/i,
     failsOnlyLogins: true,
   },
 
@@ -240,6 +245,7 @@ export const FAULT_SITUATIONS: Situations = {
   'etcd.copied-certificate': COPIED_CERTIFICATE,
   'etcd.quota': {
     causes: ['quota'],
+    culprit: /quota|database space exceeded|NOSPACE/,
     decisiveLine: /exceeded backend quota|database space exceeded|NOSPACE/,
     settings: ['--quota-backend-bytes=4000000'],
     begin: ({ db }, leader) =>

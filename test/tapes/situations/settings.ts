@@ -8,6 +8,8 @@ export const SETTING_SITUATIONS: Situations = {
   'postgres.unknown-standby': {
     causes: ['parameter-changed'],
     steps: ['revert-setting'],
+    culprit: /synchronous_standby_names/,
+    bystander: /work_mem/,
     healthyMs: 20_000,
     begin: statements(
       ["alter system set work_mem = '8MB'", "alter system set synchronous_standby_names = 'standby1'", RELOAD],

@@ -26,6 +26,9 @@ export interface Situation extends Truth {
 /** By the name of the tape, which starts with that of an engine of the test bed and a dot. */
 export type Situations = Readonly<Record<string, Situation>>
 
+/** The culprit where another session holds a lock. */
+export const HELD_LOCK = /\b(b?lock(s|ed|ing)?|idle in (a )?transaction)\b/i
+
 export async function runOn(db: Database, member: string, statements: readonly string[]): Promise<void> {
   for (const statement of statements) await db.query(member, statement)
 }
