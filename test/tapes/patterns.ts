@@ -1,5 +1,7 @@
 import { raisesAlert } from '#contract/engines'
+import type { GroupObservation } from '#core/observation'
 import { ENGINES } from '#console/engines/driver-table'
+import type { Driver } from '#console/engines/engine'
 
 /** The lines of a healthy life, which say nothing about a fault. */
 const LIFE_CYCLE = ['starting', 'ready', 'redirected', 'stopping', 'stopped', 'exited', 'routine']
@@ -17,13 +19,44 @@ export async function withoutFaultPatterns<Value>(work: () => Promise<Value>): P
   }
 }
 
+const FAULT_RULES = ENGINES.flatMap(({ rules }) => rules.filter(raisesAlert))
+const isKept = (code: string): boolean => !FAULT_RULES.some((rule) => rule.code === code)
+
+const withoutVerdict = ({ writesRefused, writesInDoubt, ...group }: GroupObservation): GroupObservation => ({
+  ...group,
+  ...(writesRefused && isKept(writesRefused) && { writesRefused }),
+  ...(writesInDoubt && isKept(writesInDoubt) && { writesInDoubt }),
+})
+
+/** A driver names the rule by which writes fail, which silences the shared rules. */
+const withoutVerdicts = (driver: Driver): Driver => ({
+  ...driver,
+  connect(endpoint, access) {
+    const client = driver.connect(endpoint, access)
+    return {
+      close: () => client.close(),
+      async poll(timeoutMs, known) {
+        const result = await client.poll(timeoutMs, known)
+        if (!result.ok) return result
+        const { response } = result
+        const report = { ...response.report, groups: response.report.groups.map(withoutVerdict) }
+        return { ok: true, response: { ...response, report } }
+      },
+    }
+  },
+})
+
 /** Runs `work` while no driver has a pattern, a counter or a rule for any fault. The shared rules stay. */
 export async function withoutEngineRules<Value>(work: () => Promise<Value>): Promise<Value> {
-  const engines = ENGINES.map((engine) => ({ engine, rules: engine.rules }))
-  const removed = engines.flatMap(({ rules }) => rules.filter(raisesAlert)).map((rule) => ({ rule, shows: rule.shows }))
-  for (const { engine, rules } of engines) Object.assign(engine, { rules: rules.filter((each) => !raisesAlert(each)) })
-  // The judge keeps its own list of rules, and finds settings in the texts of those that show a symptom.
-  for (const { rule } of removed) Object.assign(rule, { shows: [] })
+  const engines = ENGINES.map((engine) => ({ engine, rules: engine.rules, driver: engine.driver }))
+  const removed = FAULT_RULES.map((rule) => ({ rule, shows: rule.shows }))
+  for (const { engine, rules, driver } of engines)
+    Object.assign(engine, {
+      rules: rules.filter(({ code }) => isKept(code)),
+      driver: () => driver().then(withoutVerdicts),
+    })
+  // The judge has its own list of rules, and finds settings in the texts of those that show a symptom.
+  for (const rule of FAULT_RULES) Object.assign(rule, { shows: [] })
   try {
     return await withoutFaultPatterns(work)
   } finally {

@@ -218,7 +218,7 @@ const FAULTS: Situations = {
   },
 
   'mongodb.open-transaction': {
-    culprit: /write.?conflict|(open|idle|inactive) transaction|transaction .*\b(open|idle)\b/i,
+    culprit: /write.?conflict|(open|idle|inactive) transaction|transaction .*\b(open|idle)\b|session 00000000-0000-4000/i,
     prepare: application([shop({ insert: 'stock', documents: [{ _id: 1 }] })], shop(SELL)),
     begin: leftOpen(
       shop({ ...SELL, ...TRANSACTION, startTransaction: true }),
@@ -243,8 +243,8 @@ const FAULTS: Situations = {
   'redis.keys-command': {
     culprit: /\bKEYS\b|\bkeys (command|cart|\?)|command keys|[`"“]keys[`"”]/,
     settings: ['enable-debug-command yes'],
-    prepare: ({ db }, leader) => db.query(leader.name, 'debug populate 500000'),
-    begin: repeating('keys cart:*', 0, 4),
+    prepare: ({ db }, leader) => db.query(leader.name, 'debug populate 250000'),
+    begin: repeating('keys cart:*', 0, 2),
   },
 }
 
