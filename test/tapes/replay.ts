@@ -11,7 +11,7 @@ import { sleep } from '#console/platform/time/wait'
 import { describeActivity } from './activity'
 import { connectDeck } from './adapters'
 import { createHome, incidentsSince, openConsole, type Snapshot, type TapeConsole } from './console'
-import { firstClueOf, isGradedByCulprit } from './grade-culprit'
+import { isGradedByCulprit } from './grade-culprit'
 import { lacksRules, POLL_SECONDS, scheduleOf, setupOf, type Mode } from './modes'
 import { withoutEngineRules, withoutFaultPatterns } from './patterns'
 import { Player } from './player'
@@ -89,7 +89,7 @@ async function play(tape: Tape, mode: Mode, home: string, truth: Truth): Promise
       for (const { member, message } of verdict.evidence.flatMap(newMessages))
         transcript.add(verdictMs, 'quote', `${member}: ${truncate(message, QUOTED_CHARACTERS_MAX)}`)
       const isByCulprit = isGradedByCulprit(mode, truth)
-      for (const clue of isByCulprit ? verdict.incidents.flatMap(({ judgement }) => firstClueOf(judgement) ?? []) : [])
+      for (const clue of isByCulprit ? verdict.incidents.flatMap(({ judgement }) => judgement.clues?.[0] ?? []) : [])
         transcript.add(verdictMs, 'clue', `${clue.kind}: ${formatInEnglish(clue.sentence)}`)
       if ((tape.truth?.row || isByCulprit) && snapshot.summary)
         transcript.add(verdictMs, 'says', formatInEnglish(snapshot.summary.sentence))
