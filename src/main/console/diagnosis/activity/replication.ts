@@ -6,15 +6,8 @@ import type { SeriesPoints } from '#contract/history'
 import { followingIn, lagPeaksIn, workAtPeak, type ActivityBucket, type LagPeak, type LagSamples } from '#core/activity'
 import { UNIT_MS } from '#core/base'
 import type { NodeObservation } from '#core/observation'
-import {
-  DEFAULT_THRESHOLDS,
-  violatedRules,
-  LAG_HISTORY_METRICS,
-  LAG_UNITS,
-  lagHistoryOf,
-  lagLinesIn,
-  lagStageOf,
-} from '#core/observe'
+import { DEFAULT_THRESHOLDS, LAG_HISTORY_METRICS, LAG_UNITS, lagHistoryOf, lagLinesIn, lagStageOf } from '#core/observe'
+import { violatedRules } from '#core/observe/engine-issues'
 import { fullMomentAt, type Past } from '../../clusters/history/reading/past'
 
 type ReadBuckets = (span: Span) => readonly ActivityBucket[]
