@@ -53,6 +53,18 @@ const unreadSchema = v.object({
 })
 export type UnreadSource = v.InferOutput<typeof unreadSchema>
 
+export const changeSchema = v.object({
+  atMs: v.number(),
+  afterMs: v.exactOptional(v.number()),
+  kind: v.string(),
+  metric: v.string(),
+  nodeId: v.nullable(v.string()),
+  sentence: v.object({
+    ...sentenceSchema.entries,
+    localized: v.exactOptional(v.record(v.string(), v.optional(translationsSchema))),
+  }),
+})
+
 export const diagnosisSchema = v.object({
   /** Causes come before their consequences. */
   chain: v.array(linkSchema),
@@ -60,6 +72,8 @@ export const diagnosisSchema = v.object({
   savedLines: v.number(),
   /** Only while no cause is known: the members whose log says why they ended or did not start. */
   quotedNodeIds: v.exactOptional(v.array(v.string())),
+  /** The settings that a log shows to have changed before the first poll. */
+  loggedChanges: v.exactOptional(v.array(changeSchema)),
   /** The `metric` of each of the incident's changes that the clients' error, or their slow statement, names. */
   namedChanges: v.exactOptional(v.array(v.string())),
 })

@@ -14,6 +14,7 @@ import {
   steadyRateOf,
   surgesIn,
   SUSPECTED_WRITES,
+  withoutStragglers,
   writesIn,
   type ErrorSource,
   type Period,
@@ -126,8 +127,8 @@ export class ClientWatch {
   #isSuspended = false
   #hadCommits: boolean | undefined
   #hasSeenWrites = false
-  /** Whether the stored activity shows steady writes. Undefined until that matters. */
-  #wroteBefore: boolean | undefined
+  /** The rates of writes in the stored activity. Undefined until they matter. */
+  #storedRates: number[] | undefined
   #periodCount = 0
   /** Until when the log's failed writes suggest more. They may be from before the first poll. */
   #failingUntilMs = -Infinity
@@ -398,27 +399,32 @@ export class ClientWatch {
 
   #describeIdleness(): ClientWrites | undefined {
     const periods = this.#periods
-    if (this.isFollower || periods.slice(-PERIODS.recent).some(writesIn)) return undefined
+    if (this.isFollower || withoutStragglers(periods).slice(-PERIODS.recent).some(writesIn)) return undefined
     const logins = this.#allSurges.filter(({ kind, isSustained }) => kind === 'login' && isSustained)
     const login = logins.find(({ code }) => code) ?? logins[0]
     const failingLogins = login && { errorsPerSecond: rounded(login.rate), ...(login.code && { code: login.code }) }
-    if (login?.isSteady && failingLogins && this.#stoppedWritingUnseen())
-      return { failure: { ...failingLogins, sinceMs: Math.round(login.sinceMs), writesPerSecond: 0, isOfLogins: true } }
+    if (login?.isSteady && failingLogins && !this.#hasSeenWrites) {
+      const failure = {
+        ...failingLogins,
+        sinceMs: Math.round(login.sinceMs),
+        writesPerSecond: 0,
+        isOfLogins: true,
+      } as const
+      // The clients may also have left since, so neither proves a writer's failure.
+      const rates = (this.#storedRates ??= this.#storedActivity().flatMap((each) => each.writesPerSecond ?? []))
+      if (median(rates) > 0) return { failure }
+      if (rates.length === 0 && this.#hadCommits) return { coincidence: failure, failingLogins }
+    }
     const silence = this.verdict?.silence ?? this.#newSilence()
     const isNews = silence !== undefined && (periods.at(-1)?.toMs ?? 0) - silence.sinceMs < SILENCE_MS_MAX
     if (!isNews && !failingLogins) return undefined
     return { ...(isNews && { silence }), ...(failingLogins && { failingLogins }) }
   }
 
-  /** The clients may also have left since, so this proves no writer's failure. */
-  #stoppedWritingUnseen(): boolean {
-    if (this.#hasSeenWrites) return false
-    return (this.#wroteBefore ??= median(this.#storedActivity().flatMap((each) => each.writesPerSecond ?? [])) > 0)
-  }
-
   #newSilence(): ClientWrites['silence'] {
-    const last = this.#periods.findLast(writesIn)
-    const earlierRate = last && steadyRateOf(this.#periods)
+    const steady = withoutStragglers(this.#periods)
+    const last = steady.findLast(writesIn)
+    const earlierRate = last && steadyRateOf(steady)
     return last && earlierRate ? { sinceMs: Math.round(last.toMs), earlierPerSecond: rounded(earlierRate) } : undefined
   }
 }

@@ -24,6 +24,8 @@ const USUAL_SHARE = 0.2
 const BASELINE_MIN = 2
 /** Without a baseline, a faster write may be as usual, as with a distant standby. */
 const NEVER_USUAL_MS = 400
+/** The same for the mean of all writes, apart from their waits for standbys. */
+const NEVER_USUAL_MEAN_MS = 200
 /** One long statement is a job, and no slowdown. */
 const WRITES_MIN = 3
 /** Other writes go on if they keep this rate, and this share of their earlier one. */
@@ -296,7 +298,14 @@ function measuredSlowness(
   if (name && usualMs === undefined && before.length >= BASELINE_MIN) return null
   // Some drivers report waits for standbys only while they are slow.
   const wasFast = isStandby && before.length >= BASELINE_MIN
-  const leastMs = usualMs === undefined ? (wasFast ? SLOW_MS : NEVER_USUAL_MS) : FACTOR[holdup] * usualMs
+  const leastMs =
+    usualMs === undefined
+      ? wasFast
+        ? SLOW_MS
+        : isStandby
+          ? NEVER_USUAL_MS
+          : NEVER_USUAL_MEAN_MS
+      : FACTOR[holdup] * usualMs
   const latencyMs = meanMs(timed)
   if (latencyMs < leastMs) return null
   const slow = seen.filter(({ value }) => meanMs([value]) >= leastMs / 2)

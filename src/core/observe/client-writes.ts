@@ -39,7 +39,13 @@ const errorsOf = (code: string | undefined, errors: number): LocalizedMessage['p
 
 function coincidenceOf({ clusterId, nodeId, name, clientWrites }: NodeObservation): HealthIssue[] {
   if (clientWrites?.coincidence === undefined) return []
-  const { code, errorsPerSecond, writesPerSecond: writes, earlierPerSecond: earlier } = clientWrites.coincidence
+  const {
+    code,
+    errorsPerSecond,
+    writesPerSecond: writes,
+    earlierPerSecond: earlier,
+    isOfLogins,
+  } = clientWrites.coincidence
   const rates = { name, ...errorsOf(code, errorsPerSecond), writes }
   return [
     {
@@ -50,9 +56,11 @@ function coincidenceOf({ clusterId, nodeId, name, clientWrites }: NodeObservatio
       nodeId,
       by: [nodeId],
       sentence:
-        earlier === undefined
-          ? message('issue.failed-writes-logged', rates)
-          : message('issue.client-errors-rose', { ...rates, earlier }),
+        isOfLogins && earlier === undefined
+          ? message('issue.logins-failing', rates)
+          : earlier === undefined
+            ? message('issue.failed-writes-logged', rates)
+            : message('issue.client-errors-rose', { ...rates, earlier }),
       isStated: true,
       cause: 'cause.client-errors-rose',
       advice: earlier === undefined ? 'advice.logged-failures' : 'advice.client-errors-rose',
@@ -92,7 +100,7 @@ function issueOf(first: Failing, all: readonly Failing[], { writeDropShare }: Th
 /** Without earlier writes, a rotated password looks like a stale client of an idle cluster. */
 function loginNotes(members: readonly NodeObservation[]): LocalizedMessage[] {
   const rejecting = members.flatMap(({ name, clientWrites }) =>
-    clientWrites?.failingLogins ? { name, ...clientWrites.failingLogins } : [],
+    clientWrites?.failingLogins && !clientWrites.coincidence ? { name, ...clientWrites.failingLogins } : [],
   )
   if (rejecting[0] === undefined) return []
   const errors = rejecting.reduce((sum, each) => sum + each.errorsPerSecond, 0)

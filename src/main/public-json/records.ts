@@ -76,7 +76,7 @@ function publicQuotation(line: CountedLine) {
 }
 
 function publicDiagnosis(
-  { quotedNodeIds: _quoted, namedChanges: _named, ...diagnosis }: Diagnosis,
+  { quotedNodeIds: _quoted, loggedChanges: _logged, namedChanges: _named, ...diagnosis }: Diagnosis,
   evidence: Evidence | undefined,
 ) {
   const quote = (ids: readonly string[]) => quotedLines(evidence, ids).map(publicLine)

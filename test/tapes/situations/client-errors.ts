@@ -5,7 +5,7 @@ import type { Situation, Situations } from './situation'
 
 const TAPED_FAULTS = {
   postgres: ['dropped-index', /statement.timeout|by_id|update stock/i],
-  mysql: ['renamed-table', /doesn't exist|ER_NO_SUCH_TABLE|\b1146\b/],
+  mysql: ['renamed-table', /doesn't exist|ER_NO_SUCH_TABLE|\b1146\b|RENAME TABLE/],
   redis: ['wrong-type', /WRONGTYPE/],
   mongodb: ['added-validator', /validat(ion|or)/i],
 } as const

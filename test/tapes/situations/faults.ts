@@ -169,10 +169,13 @@ export const FAULT_SITUATIONS: Situations = {
     decisiveLine: /insufficient parameter settings/,
     begin: withChanged('pg/postgresql.conf', 'echo "max_connections = 150" >>'),
   },
-  'postgres.revoked-grant': rejectedWrites(
-    statements(['revoke insert on written from app'], ['grant insert on written to app']),
-    /permission denied for table/,
-  ),
+  'postgres.revoked-grant': {
+    ...rejectedWrites(
+      statements(['revoke insert on written from app'], ['grant insert on written to app']),
+      /permission denied for table/,
+    ),
+    culprit: /permission denied for table|removed GRANT INSERT/,
+  },
   'postgres.shared-host-down': SHARED_HOST_DOWN,
 
   'patroni.kill': KILL,

@@ -52,6 +52,7 @@ export const CLIENT_RULES = [
     messages: {
       'issue.client-errors-rose': t`Writes to {name} fell from {earlier}/s to {writes}/s as errors rose to {errorsKey}. It is not known whether the same clients get them.`,
       'issue.failed-writes-logged': t`The log of {name} keeps showing failed writes: {errorsKey}, while {writes} writes/s are succeeding.`,
+      'issue.logins-failing': t`Logins to {name} keep failing, at {errorsKey}, and no client is writing.`,
       'cause.client-errors-rose': CAUSE_NOT_SHOWN,
       'advice.client-errors-rose': t`Check in Activity which client stopped writing, and whether it was meant to. The member’s log shows who gets the errors.`,
       'advice.logged-failures': t`Read the error in the member’s log, and check whether the application expects it.`,

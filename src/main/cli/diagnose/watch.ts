@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Incident } from '#contract/incidents'
 import type { NodeObservation } from '#core/observation'
 import { isCheckingWrites } from '#core/observe'
+import { explainsItself } from '#console/diagnosis/causes/symptoms'
 import { alertRuleAdvising } from '#console/engines/rule-records'
 import { incidentsBetween } from '../alerts/find-incident'
 import type { Calls } from '../context'
@@ -25,7 +26,8 @@ interface WatchOptions {
   readonly progress: (text: string) => void
 }
 
-const awaitsEvidence = ({ diagnosis, judgement }: Incident): boolean =>
+const awaitsEvidence = ({ diagnosis, judgement, cause }: Incident): boolean =>
+  (diagnosis === undefined && !explainsItself(cause)) ||
   judgement.nextStep?.code === 'await-logs' ||
   diagnosis?.unread.some(({ code }) => code === 'pending' || code === 'comparing') === true
 
@@ -66,7 +68,7 @@ async function watch(calls: Calls, clusterId: string, reading: Promise<unknown>,
     const state = JSON.stringify([
       hastened.size,
       suspicion.isReading,
-      open.map(({ id, judgement }) => [id, judgement.cause?.kind]),
+      open.map(({ id, judgement }) => [id, judgement.cause?.kind, judgement.clues?.length]),
     ])
     const { moment, derivation } = await calls.call('clusters.view', { clusterId })
     const nowMs = performance.now()

@@ -131,6 +131,8 @@ export interface CauseTable {
   readonly shutdownLevel?: LogSeverity
   /** The first match counts. Only if they include `stopped` does a silent end prove a kill. */
   readonly lines: readonly LineRule[]
+  /** Captures the name of a setting that has taken a new value. */
+  readonly settingChange?: RegExp
   /** The steps in log files, for the lines that have no advice of their own. */
   readonly advice?: Advice
   /** The rule by which its polls report a lock queue of which they know no more. */

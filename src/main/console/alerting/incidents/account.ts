@@ -1,6 +1,6 @@
 /** What is known of an incident in one cluster, whether polls or logs have shown it. The judge reads nothing else. */
 import * as v from 'valibot'
-import { diagnosisSchema } from '#contract/diagnosis'
+import { changeSchema, diagnosisSchema } from '#contract/diagnosis'
 import { gapSchema, INCIDENT_PART_KINDS } from '#contract/incidents'
 import { writesOnHostSchema } from '#contract/lost-writes'
 import { translationsSchema } from '#contract/texts'
@@ -123,15 +123,6 @@ const past = v.object({
   takeovers: v.array(v.object({ atMs: number, sentence })),
   /** False while the logs are being read. */
   isFinal: v.exactOptional(v.boolean()),
-})
-
-export const changeSchema = v.object({
-  atMs: number,
-  afterMs: v.exactOptional(number),
-  kind: v.string(),
-  metric: v.string(),
-  nodeId: v.nullable(v.string()),
-  sentence,
 })
 
 export const accountSchema = v.object({

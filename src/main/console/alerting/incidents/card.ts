@@ -6,6 +6,7 @@ import { TIMING } from '../../diagnosis/causes/capture'
 import type { Account } from './account'
 import { countsOf, incidentMessage, type IncidentRecord } from './incident-record'
 import { judge } from './judge'
+import { changesBefore } from './judge/changes'
 import { INCIDENT_LIMITS } from './limits'
 import { estimatedMsOf, firstPolledMs, isOutage, outageOf } from './write-stops'
 import { describeLoss } from './writes-on-host'
@@ -127,9 +128,8 @@ function isPartOfFailover({ kind, atMs, afterMs }: IncidentChange, { past, diagn
 }
 
 function changesOf(record: Tracked): Pick<Incident, 'changedFirst' | 'omittedChanges' | 'uncompared'> {
-  const { changedFirst = [], comparison } = record
-  const { listed = [], omitted = 0, uncompared = [] } = comparison ?? {}
-  const changes = [...listed, ...changedFirst]
+  const { omitted = 0, uncompared = [] } = record.comparison ?? {}
+  const changes = changesBefore(record)
     .filter((each) => !isPartOfFailover(each, record))
     .sort((one, other) => one.atMs - other.atMs)
   return {

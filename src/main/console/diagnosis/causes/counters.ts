@@ -21,7 +21,9 @@ const logWentBack: CounterRule = ({ observation: { groups, atMs } }) =>
     return why ? { kind: 'log-went-back', atMs, text: [position, why.setting].flat().join(' ') } : []
   })
 
-const slowStatement: CounterRule = ({ slowness }) => {
+/** An error of the clients says more. */
+const slowStatement: CounterRule = ({ slowness, observation }) => {
+  if (observation.clientWrites?.failure) return []
   const { holdup, client, statement, table, plan } = slowness ?? {}
   const work = [client?.application || client?.user, plan, statement ?? table].filter(Boolean)
   return holdup === 'own' && (statement ?? table) ? [{ kind: 'slow-statement', text: work.join(': ') }] : []

@@ -2,10 +2,10 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { CauseLink, Diagnosis, UnreadSource } from '#contract/diagnosis'
 import { templateOf } from '#core/evidence'
-import { causeByKind, CONSEQUENCES, OUTCOMES } from '#core/observe/causes'
+import { causeByKind, CONSEQUENCES } from '#core/observe/causes'
 import type { CauseTable } from '../../engines/cause-table'
-import { isNamedIn } from '../changes/naming'
 import { TIMING, type Capture } from './capture'
+import { changesIn } from './changes'
 import { explainCluster } from './cluster'
 import { copiedIdsOf, spanAfter } from './copies'
 import { entryOfCounter } from './counters'
@@ -173,15 +173,6 @@ function covers({ untilMs = Infinity }: Capture['lostStores'][number], capture: 
   return !isLeaderDown && untilMs >= Math.min(sinceMs, failingSinceMs ?? Infinity) - slackMs
 }
 
-/** Returns the changes that are named in the clients' error, or in the lines of an outcome such as a slow statement. */
-function namedChangesOf({ changes = [] }: Capture, found: readonly Finding[], quotations: readonly Quoted[]): string[] {
-  const texts = [
-    ...quotations.flatMap(({ link, line }) => (link === 'clients' ? line : [])),
-    ...found.flatMap(({ key, lines }) => (OUTCOMES.some((kind) => kind === key) ? lines : [])),
-  ].map(({ message }) => message)
-  return changes.flatMap((change) => (texts.some((text) => isNamedIn(text, change)) ? change.metric : []))
-}
-
 export function diagnose(capture: Capture, tables: Tables, willReadAgain = false): Diagnosis {
   const { sinceMs, earliestMs } = capture
   const lostStores = capture.lostStores.filter((store) => covers(store, capture))
@@ -229,12 +220,11 @@ export function diagnose(capture: Capture, tables: Tables, willReadAgain = false
   const isRepeated = ({ sentence }: CauseLink, at: number): boolean =>
     at < (capture.earlier?.length ?? 0) &&
     links.slice(at + 1).some((each) => isDeepStrictEqual(each.sentence, sentence))
-  const namedChanges = namedChangesOf(capture, found, quotations)
   return {
     chain: links.filter((link, at) => !isRepeated(link, at)).slice(0, SHOWN.linksMax),
     unread: [...unreadOf(capture), ...uncomparedOf(capture)],
     ...(quotedNodeIds.length > 0 && { quotedNodeIds: [...new Set(quotedNodeIds)] }),
-    ...(namedChanges.length > 0 && { namedChanges }),
+    ...changesIn(members, incident, found, quotations),
     // The kernel's are there even if no log of a member is known.
     savedLines: capture.members.flatMap(({ lines }) => lines).filter(({ source }) => source !== 'kernel').length,
   }

@@ -5,6 +5,7 @@ import type { CauseTable } from '../../engines/cause-table'
 import { readyLinesOf } from '../runs'
 import { healthyLinesOf, phasedLinesOf, type PhasedLine } from '../runs/phases'
 import { TIMING, type CapturedMember, type MessageCount, type Messages, type Period } from './capture'
+import { settingChangedBy } from './changes'
 import { byTime, type Member } from './finding'
 import { excerptOf, isOwn, keyOf, recognise } from './lines'
 
@@ -103,7 +104,8 @@ export function countMessages(member: CapturedMember, read: readonly LogEntry[],
 }
 
 /** Of a long log, only these lines can tell what still held at the onset. */
-const isMilestone = (entry: LogEntry, table: CauseTable | undefined): boolean => recognise(entry, table).kind !== null
+const isMilestone = (entry: LogEntry, table: CauseTable | undefined): boolean =>
+  recognise(entry, table).kind !== null || settingChangedBy(entry, table) !== undefined
 
 /** The first call should include the member's earlier entries, which become its baseline. */
 export function addEntries(

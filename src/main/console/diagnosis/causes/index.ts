@@ -478,7 +478,9 @@ export class Causes {
       // Members that are named after the address that they advertise may all advertise loopback.
       const isShared = members.some((each) => each.name === name && each.id !== nodeId)
       const { downtime, observation } = this.#sightings.get(clusterId)?.members.get(nodeId) ?? {}
-      const failure = observation?.clientWrites?.failure
+      const { coincidence, failure: proven } = observation?.clientWrites ?? {}
+      // Errors beside a fall of writes may be those of any client.
+      const failure = proven ?? (coincidence?.earlierPerSecond === undefined ? coincidence : undefined)
       const isDuring =
         downtime &&
         downtime.downAtMs <= (untilMs ?? Infinity) &&

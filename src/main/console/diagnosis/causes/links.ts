@@ -131,7 +131,7 @@ function failsClients<Each extends Novel>(all: readonly Each[], member: Member, 
     .sort((one, other) => other.count - one.count)
   const ofKind = (...kinds: string[]): Each | undefined =>
     erring.find(({ line }) => kinds.includes(clientErrorOf(line) ?? ''))
-  const write = shows(incident, 'writes') ? ofKind('write') : undefined
+  const write = shows(incident, 'writes') || member.clientsFail === 'requests' ? ofKind('write') : undefined
   // Files measure nothing, so only a failed statement shows there that an application is affected.
   if (incident.isFromFiles) return write ?? erring.find(({ line }) => isError(line) && isOfClient(line))
   // A rejected login, a conflict or a failed read stops no writes, unless the polls have measured such a failure.

@@ -13,7 +13,7 @@ export interface Onset {
 }
 
 /** Connection pools can hide a changed login or setting for this long. */
-const RECENT_MS = UNIT_MS.h
+export const RECENT_MS = UNIT_MS.h
 /** How much later than its estimated start an incident may have begun. */
 const ONSET_ERROR_MS = 3_000
 const LISTED_MAX = 10

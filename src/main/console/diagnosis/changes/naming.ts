@@ -4,21 +4,26 @@ import type { IncidentChange } from '#contract/incidents'
 const FILLERS = /^(default|enable|max|min|.{0,2})$/
 /** Of a setting's words. An error rarely spells its name: `statement_timeout` is "statement timeout". */
 const SHARE_MIN = 0.75
-/** A shorter word alone, such as `save`, could be ordinary English. */
-const LONE_LENGTH_MIN = 7
+/** Less, such as `save`, could be ordinary English. */
+const LENGTH_MIN = 7
 
-function namesSetting(text: string, setting: string): boolean {
-  const words = setting.split(/[^a-z]+/).filter((word) => !FILLERS.test(word))
-  const shared = words.filter((word) => text.includes(word))
-  return shared.length >= SHARE_MIN * words.length && shared.join('').length >= LONE_LENGTH_MIN
+type Subject = Pick<IncidentChange, 'kind' | 'metric'>
+
+const subjectOf = ({ metric }: Subject): string => metric.slice(metric.indexOf('.') + 1).toLowerCase()
+
+/** Returns the share of a changed setting's words that the text has. */
+export function kinshipOf(text: string, change: Subject): number {
+  if (change.kind !== 'parameter-changed') return 0
+  const words = subjectOf(change)
+    .split(/[^a-z]+/)
+    .filter((word) => !FILLERS.test(word))
+  const shared = words.filter((word) => text.toLowerCase().includes(word))
+  return shared.join('').length < LENGTH_MIN ? 0 : shared.length / words.length
 }
 
 /** An object is listed as in `table shop.public.orders`, and named by its last part. */
-const namesObject = (text: string, object: string): boolean =>
-  text.split(/[^\p{L}\p{N}_$]+/u).includes(object.replace(/^.*[ .]/, ''))
-
-export function isNamedIn(text: string, { kind, metric }: Pick<IncidentChange, 'kind' | 'metric'>): boolean {
-  const [said, subject] = [text.toLowerCase(), metric.slice(metric.indexOf('.') + 1).toLowerCase()]
-  if (kind === 'parameter-changed') return namesSetting(said, subject)
-  return (kind === 'schema-changed' || kind === 'access-changed') && subject !== '' && namesObject(said, subject)
+export function isNamedIn(text: string, change: Subject): boolean {
+  if (change.kind !== 'schema-changed' && change.kind !== 'access-changed') return kinshipOf(text, change) >= SHARE_MIN
+  const words: string[] = text.toLowerCase().match(/[\p{L}\p{N}_$]+/gu) ?? []
+  return words.includes(subjectOf(change).replace(/^.*[ .]/, ''))
 }

@@ -158,6 +158,10 @@ const required = {
   counts: v.record(partKind, number),
   isSilenced: flag,
 }
+const change = fields(
+  { atMs: time, kind: code, metric: changedMetric, nodeId: optionalId, sentence: message },
+  { afterMs: time },
+)
 const optional = {
   ...all(time, 'noticedAtMs', 'recoveredAtMs'),
   failover: fields(all(member, 'from', 'to')),
@@ -168,11 +172,9 @@ const optional = {
   reconstructed: fields({ fromMs: time, toMs: time, reason: code }),
   diagnosis: fields(
     { chain: v.array(causeLink), unread: v.array(unread), savedLines: number },
-    { quotedNodeIds: ids, namedChanges: dropped(v.array(text)) },
+    { quotedNodeIds: ids, loggedChanges: dropped(v.array(change)), namedChanges: dropped(v.array(text)) },
   ),
-  changedFirst: v.array(
-    fields({ atMs: time, kind: code, metric: changedMetric, nodeId: optionalId, sentence: message }, { afterMs: time }),
-  ),
+  changedFirst: v.array(change),
   omittedChanges: number,
   uncompared: dropped(v.array(fields({ sentence: message, grant: v.nullable(text) }))),
   acknowledgements: v.array(fields({ atMs: time, clusterId: id, note }, { by: user })),

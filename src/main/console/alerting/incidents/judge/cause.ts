@@ -9,7 +9,7 @@ import { isMisdirected, symptomsOf } from '#console/diagnosis/causes/symptoms'
 import { alertRuleAdvising, engineRuleAdvising, traitsOf } from '#console/engines/rule-records'
 import type { Account } from '../account'
 import { polledStopsOf } from '../write-stops'
-import { changesOf } from './changes'
+import { changeCandidatesOf } from './changes'
 import { Claim, proofOfHead, proofsOfLink } from './claims'
 import { remainingSymptom, type Effects } from './effects'
 import { lagCauseOf } from './lag'
@@ -51,6 +51,13 @@ function measuredCauseOf(account: Account): JudgedCause | null {
   return faultIds.length > 0 || traitsOf(kind)?.states === 'cause' || explainsStop
     ? { kind, clusterId, sentence }
     : null
+}
+
+/** Where every member is well, the setting by which they refuse writes says most. */
+function statedSettingOf(account: Account, { toRepair }: Effects): CauseClaim | undefined {
+  const { clusterId, head } = account
+  if (toRepair.length > 0 || !('setting' in head.sentence.parameters)) return undefined
+  return new Claim({ kind: head.cause, clusterId, sentence: head.sentence }, [proofOfHead(account)], null)
 }
 
 /** Without a cause, the evidence may still tell a dead process from a dead host. */
@@ -126,9 +133,9 @@ export function leadingCauseOf(
     ? [{ claim: causeOfLink(root), tests: { ...(!isOutcome && { onset: true }), place: true, fit: true } }]
     : []
   // These only narrow the cause down.
-  const partial = [lagCauseOf(record), partialCauseOf(chain)].flatMap((claim) =>
+  const partial = [lagCauseOf(record), partialCauseOf(chain), statedSettingOf(record, effects)].flatMap((claim) =>
     claim ? { claim, tests: { fit: true } } : [],
   )
-  const { cause, clues } = ranked([...linked, ...changesOf(record), ...ruleCandidatesOf(record), ...partial])
+  const { cause, clues } = ranked([...linked, ...changeCandidatesOf(record), ...ruleCandidatesOf(record), ...partial])
   return { cause: cause?.claim ?? NO_CAUSE, clues }
 }

@@ -5,16 +5,21 @@ import type { Assignment } from '#contract/plans'
 import { UNIT_MS } from '#core/base'
 import type { LocalizedMessage } from '#core/observe'
 import { isSlowness } from '#core/observe/slow-writes'
-import { isNamedIn } from '#console/diagnosis/changes/naming'
+import { isNamedIn, kinshipOf } from '#console/diagnosis/changes/naming'
+import { formatInEnglish } from '#console/engines/messages'
 import { namesSetting } from '#console/engines/rule-records'
 import type { Account } from '../account'
 import { firstPolledMs } from '../write-stops'
 import { proof } from './claims'
+import type { Facts } from './facts'
 import { tested, type Candidate } from './ranking'
 import { open, operation, step, type Choice } from './steps'
 
 /** Open sessions may keep a setting for a while, and a slowdown is noticed only after half of this. */
 export const ONSET_MS = UNIT_MS.min
+
+/** These say what has changed. A command or a file shows only that something has. */
+const DESCRIBED = ['parameter-changed', 'schema-changed', 'access-changed']
 
 function fits({ head, diagnosis }: Account, change: IncidentChange): boolean {
   const { parameter } = change.sentence.parameters
@@ -25,28 +30,40 @@ function fits({ head, diagnosis }: Account, change: IncidentChange): boolean {
   )
 }
 
-export function changesOf(account: Account): Candidate[] {
-  const { clusterId, head, comparison, changedFirst = [], facts } = account
+/** Returns all that is known to have changed. A comparison knows more of a setting than the log. */
+export function changesBefore({ comparison, diagnosis, changedFirst = [] }: Account): IncidentChange[] {
+  const { listed = [] } = comparison ?? {}
+  const logged = (diagnosis?.loggedChanges ?? []).filter(({ metric }) => listed.every((each) => each.metric !== metric))
+  return [...listed, ...logged, ...changedFirst]
+}
+
+function changeOf(run: NonNullable<Facts['precedingRun']>): IncidentChange {
+  const sentence = judgementMessage('field.cause.run', { title: run.title })
+  return { kind: 'run', metric: '', nodeId: null, atMs: run.atMs, sentence }
+}
+
+/** Of those that pass the same tests, the most telling comes first. */
+export function changeCandidatesOf(account: Account): Candidate[] {
+  const { clusterId, head, facts, isStartUnknown } = account
   const onsetMs = isSlowness(head.cause) ? account.sinceMs : firstPolledMs(account)
   // A change does not explain why a running member has gone.
   if (onsetMs === Infinity || head.family === 'member' || account.failover) return []
   const sufferingIds = facts?.members.map(({ nodeId }) => nodeId) ?? []
-  const { precedingRun: run } = facts ?? {}
-  const ofRun = run && { kind: 'run', metric: '', nodeId: null, atMs: run.atMs }
-  const changes: IncidentChange[] = [
-    ...(comparison?.listed ?? []),
-    ...(ofRun ? [{ ...ofRun, sentence: judgementMessage('field.cause.run', { title: run.title }) }] : []),
-    ...changedFirst,
-  ]
-  return changes.map((change) => {
-    const { kind, nodeId, sentence, atMs, afterMs = atMs } = change
-    const isOld = atMs < onsetMs - ONSET_MS
-    return tested({ kind, clusterId, sentence }, proof(account, atMs, sentence), {
-      onset: isOld || afterMs >= onsetMs - ONSET_MS ? !isOld : undefined,
-      place: nodeId === null || (sufferingIds.length > 0 ? sufferingIds.includes(nodeId) : undefined),
-      fit: fits(account, change) || undefined,
+  const symptom = formatInEnglish(head.sentence)
+  const weightOf = (change: IncidentChange): number =>
+    Number(DESCRIBED.includes(change.kind)) + kinshipOf(symptom, change)
+  return [...changesBefore(account), ...(facts?.precedingRun ? [changeOf(facts.precedingRun)] : [])]
+    .sort((one, other) => weightOf(other) - weightOf(one))
+    .map((change) => {
+      const { kind, nodeId, sentence, atMs, afterMs = atMs } = change
+      const isOld = atMs < onsetMs - ONSET_MS
+      const isDated = isOld ? !isStartUnknown : afterMs >= onsetMs - ONSET_MS
+      return tested({ kind, clusterId, sentence }, proof(account, atMs, sentence), {
+        onset: isDated ? !isOld : undefined,
+        place: nodeId === null || (sufferingIds.length > 0 ? sufferingIds.includes(nodeId) : undefined),
+        fit: fits(account, change) || undefined,
+      })
     })
-  })
 }
 
 /** Returns the setting's former value, unless that is hidden or abridged. */

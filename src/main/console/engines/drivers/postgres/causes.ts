@@ -8,6 +8,7 @@ export const CAUSES: CauseTable = {
   translated: 'postgres',
   // LOG ranks above ERROR.
   shutdownLevel: 'error',
+  settingChange: /^parameter "([A-Za-z_]{1,63})" (?:changed to|removed from configuration file)/,
   lockRule: 'postgres.cnpg-lock-waits',
   counters: [
     reported('setting-too-low', 'postgres.setting-too-low'),
