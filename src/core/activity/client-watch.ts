@@ -105,6 +105,12 @@ function failingUntilMs({ errors }: LogReading): number {
   return lastMs + (runMs <= 2 * RUN_GAP_MS ? Math.max(DOUBT.forMs, runMs) : DOUBT.forMs)
 }
 
+function silenceIn(periods: readonly Period[]): ClientWrites['silence'] {
+  const last = periods.findLast(writesIn)
+  const earlierRate = last && steadyRateOf(periods)
+  return last && earlierRate ? { sinceMs: Math.round(last.toMs), earlierPerSecond: rounded(earlierRate) } : undefined
+}
+
 export class ClientWatch {
   /** Undefined while there is nothing to say. */
   verdict: ClientWrites | undefined
@@ -398,8 +404,9 @@ export class ClientWatch {
   }
 
   #describeIdleness(): ClientWrites | undefined {
-    const periods = this.#periods
-    if (this.isFollower || withoutStragglers(periods).slice(-PERIODS.recent).some(writesIn)) return undefined
+    if (this.isFollower || this.#periods.slice(-PERIODS.recent).every(writesIn)) return undefined
+    const periods = withoutStragglers(this.#periods)
+    if (periods.slice(-PERIODS.recent).some(writesIn)) return undefined
     const logins = this.#allSurges.filter(({ kind, isSustained }) => kind === 'login' && isSustained)
     const login = logins.find(({ code }) => code) ?? logins[0]
     const failingLogins = login && { errorsPerSecond: rounded(login.rate), ...(login.code && { code: login.code }) }
@@ -415,16 +422,9 @@ export class ClientWatch {
       if (median(rates) > 0) return { failure }
       if (rates.length === 0 && this.#hadCommits) return { coincidence: failure, failingLogins }
     }
-    const silence = this.verdict?.silence ?? this.#newSilence()
+    const silence = this.verdict?.silence ?? silenceIn(periods)
     const isNews = silence !== undefined && (periods.at(-1)?.toMs ?? 0) - silence.sinceMs < SILENCE_MS_MAX
     if (!isNews && !failingLogins) return undefined
     return { ...(isNews && { silence }), ...(failingLogins && { failingLogins }) }
-  }
-
-  #newSilence(): ClientWrites['silence'] {
-    const steady = withoutStragglers(this.#periods)
-    const last = steady.findLast(writesIn)
-    const earlierRate = last && steadyRateOf(steady)
-    return last && earlierRate ? { sinceMs: Math.round(last.toMs), earlierPerSecond: rounded(earlierRate) } : undefined
   }
 }

@@ -66,7 +66,7 @@ export const SUSTAINED = { errorsMin: 10, periodsMin: 3, forMs: 16_000 } as cons
 /** Errors that were there at the first poll have already lasted for an unknown time. */
 const SUSTAINED_FROM_START = { errorsMin: 5, periodsMin: 3, forMs: 4_000 } as const
 const ERRORS_MIN = 3
-const STRAGGLER_SHARE = 0.1
+const STRAGGLERS = { share: 0.1, periodsMax: 2 } as const
 /** A fall of commits counts from this many standard errors on, since it is tested again with each period. */
 const STANDARD_ERRORS = 4
 /** Of the periods since the onset. */
@@ -101,12 +101,13 @@ export function steadyRateOf(periods: readonly Period[]): number | undefined {
   return (median(rates) * rates.length) / (latest.length - latest.findIndex(writesIn))
 }
 
-/** Leaves out the few writes that follow a pause in a far higher rate: they are the engine's own upkeep. */
-export function withoutStragglers(periods: readonly Period[]): Period[] {
-  const leastWrites = STRAGGLER_SHARE * median(periods.map(writesIn).filter(Boolean))
-  const lastAt = periods.findLastIndex(({ writes }) => writes > leastWrites)
-  const isLone = (at: number): boolean => at > lastAt + 1 && !periods[at - 1]?.writes
-  return periods.map((each, at) => (isLone(at) ? { ...each, writes: 0 } : each))
+/** Leaves out a lone write or two after the end of a far higher rate: engines count their own upkeep too. */
+export function withoutStragglers(periods: readonly Period[]): readonly Period[] {
+  const leastWrites = STRAGGLERS.share * median(periods.map(writesIn).filter(Boolean))
+  // The next period may have the last writes of the clients.
+  const endAt = periods.findLastIndex(({ writes }) => writes > leastWrites) + 2
+  if (periods.slice(endAt).filter(writesIn).length > STRAGGLERS.periodsMax) return periods
+  return periods.map((each, at) => (at < endAt ? each : { ...each, writes: 0 }))
 }
 
 /** True if writes have halved and at least a third of all attempts fail, or if hardly any succeeds. */

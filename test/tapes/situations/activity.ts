@@ -17,9 +17,9 @@ const STOCK = [
 ]
 const SELL = shop({ update: 'stock', updates: [{ q: { sku: 7 }, u: { $inc: { sold: 1 } }, multi: true }] })
 
-/** Each write of the application updates a document, whose index is hidden. Slower writes alone are no incident. */
+/** Each write of the application updates a document, whose index is hidden. */
 const COLLECTION_SCAN: Situation = {
-  isHarmless: true,
+  hasOnlyCulprit: true,
   culprit:
     /COLLSCAN|collection scan|shop\.stock|by_sku|(documents|objects) (examined|scanned)|(examined|scanned) .*documents|scanned_?objects/i,
   showsActivity: true,
