@@ -154,6 +154,15 @@ test('a collapse without errors is dated, with the earlier rate and without the 
   expect([Math.round(silence!.sinceMs / 10_000), silence?.earlierPerSecond]).toEqual([6, 50])
 })
 
+test.each([
+  ['the engine’s own lone write does not date the silence', 1, 6],
+  ['writes that keep coming end it', 4, undefined],
+])('%s', (_, count, tensOfSeconds) => {
+  const lone = Array.from({ length: count }, (): Phase[] => [[6, {}], [1, { writes: 1 }]])
+  const { silence } = play([BUSY, ...lone.flat(), [4, {}]])
+  expect(silence && Math.round(silence.sinceMs / 10_000)).toBe(tensOfSeconds)
+})
+
 test('the log is read after a collapse, and not while writes go on or stay away', () => {
   expect(play([[600, { writes: 50, failed: 2 }]], WITH_LOG).reads).toBe(0)
   expect(play([BUSY, [15, {}]], WITH_LOG).reads).toBeGreaterThan(0)
@@ -237,6 +246,11 @@ describe('a console that attaches during the fault', () => {
         options,
       ).failure,
     ).toBeUndefined()
+  })
+
+  test('failed logins are a warning where nothing is known but that the member has taken writes', () => {
+    expect(play([BUSY, [60, { login: 5 }]], { attachAt: 70 })).toMatchObject({ failures: 0, coincidence: { isOfLogins: true } })
+    expect(play([[60, { login: 5 }]]).coincidence).toBeUndefined()
   })
 
   test('failed logins alone are only noted', () => {

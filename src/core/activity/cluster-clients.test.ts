@@ -37,8 +37,8 @@ function sampleOf(application: string, client: Client, atMs: number): ClientSamp
 }
 
 /** Returns the last verdicts, and the kinds of all. As on PostgreSQL, only the log tells a conflict from another error. */
-function play(phases: readonly Phase[], { hasLog = false } = {}) {
-  const cluster = new ClusterClients({ onBucket: () => undefined, inheritedFailure: () => undefined })
+function play(phases: readonly Phase[], { hasLog = false, stored = [] } = {}) {
+  const cluster = new ClusterClients({ onBucket: () => undefined, inheritedFailure: () => undefined, storedActivity: () => stored })
   const totals = new Map<string, number>()
   const logs: Record<string, LoggedError[]> = { n1: [], n2: [] }
   const add = (key: string, rate = 0): number => {
@@ -265,7 +265,15 @@ describe('slow writes', () => {
     expect(play([slowed(45, { ms: 2_300, wait: 'lock', blocker })]).seen).toEqual(['lock'])
   })
 
+  test('writes that are slow from the first poll are compared with the stored past, or with nothing', () => {
+    const phases = [slowed(90, { ms: 900 })]
+    const first = play(phases)
+    expect(first.n1.slow).toMatchObject({ holdup: 'own', isUncompared: true })
+    expect(play(phases, { stored: first.buckets }).seen).toEqual([])
+  })
+
   test.each<[string, Phase[]]>([
+    ['long writes after an idle time', [[60, {}], slowed(90, { ms: 900 })]],
     ['a distant standby', [slowed(600, { ms: 150, wait: 'standby' })]],
     ['one long job of the writer', [STEADY, [300, { shop: { writes: 1, slow: { ms: 40_000 } } }]]],
     ['one lock', [STEADY, slowed(9, { ms: 9_000, wait: 'lock', blocker }), STEADY]],

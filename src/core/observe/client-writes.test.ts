@@ -50,7 +50,10 @@ test.each([
   [{ coincidence: FAILURE }, {}, [['client-errors-rose', 'warning']], 'watch'],
   [{ slow: { ...SLOW, holdup: 'queue' } }, {}, [['writes-slow', 'warning']], 'watch'],
   [{ slow: { ...SLOW, holdup: 'lock' } }, { slowWaitMs: 500 }, [], 'well'],
-  [{ slow: { ...SLOW, holdup: 'own', usualMs: 5 } }, {}, [['writes-slower', 'info']], 'well'],
+  [{ slow: { ...SLOW, holdup: 'own', usualMs: 5, share: 0.1 } }, {}, [['writes-slower', 'info']], 'well'],
+  [{ slow: { ...SLOW, holdup: 'own', usualMs: 5 } }, {}, [['writes-slower', 'warning']], 'watch'],
+  [{ slow: { ...SLOW, holdup: 'own', isUncompared: true } }, {}, [['writes-slower', 'warning']], 'watch'],
+  [{ coincidence: { ...FAILURE, isOfLogins: true } }, {}, [['client-errors-rose', 'warning']], 'watch'],
 ] as const)('%j under %j leaves writes accepted', (clientWrites, thresholds, issues, need) => {
   const derivation = seen(clientWrites, thresholds)
   expect(derivation).toMatchObject({ writes: 'accepted', need })
@@ -109,6 +112,21 @@ test.each([
   const derivation = derive(momentOf([early, responding('n1'), responding('n3')]), NOW)
   expect(derivation).toMatchObject({ writes: 'accepted', need: 'well', issues: [], evidence: { kind } })
   expect(besideEvidence(derivation.sentence, derivation.evidence?.sentence?.key).key).toBe(headline)
+})
+
+const CANARY = { outcome: 'confirmed', atMs: NOW, latencyMs: 1 } as const
+
+test.each([
+  [{ progress: { committedAtMs: NOW } }, 'writes.go-on'],
+  [{ progress: { committedAtMs: NOW - 60_000 } }, 'writes.idle'],
+  [{ progress: { committedAtMs: NOW - 60_000, hasObstacle: true } }, 'writes.unconfirmed'],
+  [{ canary: CANARY }, 'writes.go-on'],
+  [{ canary: CANARY, clientWrites: { isIdle: true } }, 'writes.idle'],
+  [{ clientWrites: { slow: { ...SLOW, holdup: 'own', share: 0.1 } } }, 'writes.slow'],
+  [{ clientWrites: { coincidence: FAILURE } }, 'writes.clients-failing'],
+] as const)('the headline for %j is %s', (report, headline) => {
+  const { sentence, evidence } = derive(momentOf([{ ...leader('n2'), ...report }, responding('n1'), responding('n3')]), NOW)
+  expect(besideEvidence(sentence, evidence?.sentence?.key).key).toBe(headline)
 })
 
 test.each([{ failure: FAILURE }, { coincidence: FAILURE }])(

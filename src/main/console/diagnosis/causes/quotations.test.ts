@@ -283,6 +283,7 @@ describe('a new line stands in for the cause only through a link to the symptom'
     ['the last words of a start', [...STOP, [5, `${STARTING}\nFATAL:  odd`]], DOWN, 'start'],
     ['the warning of a start that was killed', [...STOP, [5, `${STARTING}\nWARNING:  this may fail`]], DOWN, undefined],
     ['a write that keeps failing', series(0, 30, TIMEOUT), {}, 'clients'],
+    ['a failed write that is too rare for the counted errors', series(0, 30, TIMEOUT, 10), { member: { clientErrorsPerSecond: 20 } }, undefined],
     ['a write that failed once', [[0, TIMEOUT]], {}, undefined],
     ['a write that keeps failing beside a member that is down', series(0, 30, TIMEOUT), DOWN, undefined],
     ['a write that keeps failing while a replica lags', series(0, 30, TIMEOUT), LAGGING, undefined],

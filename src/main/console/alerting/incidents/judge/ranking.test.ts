@@ -14,11 +14,13 @@ const changeOf = (parameter: string, more: object = {}) => ({
   ...more,
 })
 
-function judged(listed: ReturnType<typeof changeOf>[], change: Partial<IncidentRecord> = {}) {
+function recordWith(listed: ReturnType<typeof changeOf>[], change: Partial<IncidentRecord> = {}) {
   const head = headOf(BLOCKED, { advice: `advice.${BLOCKED}`, stopsWrites: true })
   const facts = { ...STOPPED, members: [member('pg2', null)], symptoms: [symptom(BLOCKED)] }
-  return judge(recordOf({ head, comparison: { listed, omitted: 0, uncompared: [] }, ...change }, facts))
+  return recordOf({ head, comparison: { listed, omitted: 0, uncompared: [] }, ...change }, facts)
 }
+
+const judged = (...given: Parameters<typeof recordWith>) => judge(recordWith(...given))
 
 test.each([
   ['fits', changeOf('synchronous_standby_names'), 'parameter-changed'],
@@ -41,6 +43,40 @@ test('the step reverts the cause, and no other setting', () => {
     code: 'revert-setting',
     sentence: { parameters: { setting: 'synchronous_standby_names' } },
   })
+})
+
+test('a setting that the verb accepts is reverted by an operation', () => {
+  const record = recordWith([changeOf('synchronous_standby_names')])
+  const facts = { ...record.facts!, verbs: ['set'], revertible: ['synchronous_standby_names'] }
+  expect(judge({ ...record, facts }).nextStep?.action).toEqual({
+    kind: 'operation',
+    verb: 'set',
+    input: { settings: [{ name: 'synchronous_standby_names', value: 'a' }] },
+  })
+})
+
+const TABLE = changeOf('', {
+  kind: 'schema-changed',
+  metric: 'schema.table orders',
+  nodeId: null,
+  sentence: { key: 'change.dropped', parameters: { subject: 'table orders' } },
+})
+
+test('a change that the error names is the cause, and is undone', () => {
+  const diagnosis = { chain: [], unread: [], savedLines: 0, namedChanges: [TABLE.metric] }
+  expect(judged([changeOf('work_mem'), TABLE], { diagnosis })).toMatchObject({
+    cause: { kind: 'schema-changed' },
+    clues: [{ sentence: { parameters: { parameter: 'work_mem' } } }],
+    nextStep: { code: 'undo-change' },
+  })
+})
+
+test('coincidences are clues, the most telling first', () => {
+  const reload = changeOf('', { kind: 'command-changed', metric: 'command.reload', sentence: { key: 'change.reload', parameters: {} } })
+  const record = recordWith([reload, changeOf('work_mem', { atMs: SINCE_MS - 600_000 }), TABLE])
+  const precedingRun = { atMs: SINCE_MS - 5_000, title: { en: 'Restart', 'zh-CN': '重启' } }
+  const { cause, clues } = judge({ ...record, facts: { ...record.facts!, precedingRun } })
+  expect([cause?.kind, clues?.map(({ kind }) => kind)]).toEqual([BLOCKED, ['schema-changed', 'command-changed', 'run']])
 })
 
 test('a busy host is the cause only of its own alert', () => {
