@@ -184,6 +184,13 @@ describe.for([
     expect(facts.activity?.lacks).toEqual([])
   })
 
+  test('a long read has its statement without literals', async () => {
+    const read = (await logIn(PRIMARY, 'reader')).query("SELECT 'secret', SLEEP(8)")
+    const { ageMs, statement } = await polling()(PRIMARY, (each) => clientIn(each, 'reader')?.read)
+    expect([ageMs >= 5_000, statement]).toEqual([true, 'SELECT ?, SLEEP(?)'])
+    await read
+  })
+
   test.for([
     ['a table', 'LOCK TABLES shop.items READ', 'UNLOCK TABLES'],
     ['a row', 'BEGIN; SELECT * FROM shop.items FOR UPDATE', 'ROLLBACK'],
