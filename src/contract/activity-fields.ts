@@ -66,6 +66,13 @@ export const latencyText = (ms: number, basis: ActivityReport['latencyMs']['basi
       ? t`under ${preciseDuration(ESTIMATE_MS_MIN)}`
       : t`about ${preciseDuration(ms)}`
 
+/** The latency of a period, unless it is unknown. */
+export function periodLatencyText({ latencyMs: { now, basis, statements } }: ActivityReport): Translations | null {
+  if (now === null) return null
+  if (statements === undefined) return latencyText(now, basis)
+  return statements === 1 ? t`${preciseDuration(now)} (one statement)` : t`${preciseDuration(now)} (two statements)`
+}
+
 export const rateText = (perSecond: number): string => `${short(perSecond)}/s`
 
 export function lagText(value: number, unit: LagSeries['unit'], isEstimate = false): Text {
@@ -231,8 +238,8 @@ function slowTitle(first: Finding<'slow'>, { statements, share }: Extent): Trans
   return t`Writes were about ${formatCount(Math.round(Number((latencyMs / usualMs).toPrecision(2))))} times slower`
 }
 
-function usualTitle({ latencyMs: { now, before, basis }, writesPerSecond }: ActivityReport): Translations {
-  const isExact = now !== null && (basis === 'measured' || now >= ESTIMATE_MS_MIN)
+function usualTitle({ latencyMs: { now, before, basis, statements }, writesPerSecond }: ActivityReport): Translations {
+  const isExact = now !== null && !statements && (basis === 'measured' || now >= ESTIMATE_MS_MIN)
   if (isExact && before !== null && now > 2 * before)
     return t`Writes took ${latencyText(now, basis)}, against ${preciseDuration(before)} before`
   const { now: rate, before: earlierRate } = writesPerSecond

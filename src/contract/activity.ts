@@ -109,7 +109,8 @@ export interface ActivityReport {
   readonly observedMs: number
   readonly members: readonly { readonly id: string; readonly name: string }[]
   readonly writesPerSecond: Compared
-  readonly latencyMs: Compared & { readonly basis: Slowness['basis'] }
+  /** With `statements`, `now` is the age of the few that polls caught, and says nothing of other writes. */
+  readonly latencyMs: Compared & Pick<Slowness, 'basis' | 'statements'>
   /** `usual` needs evidence: the engine's own times, or polls of the sessions while writes flowed. */
   readonly verdict: 'slow' | 'usual' | 'no-writes' | 'unknown'
   /** The most telling first. */

@@ -119,17 +119,24 @@ const meanMs = (timed: readonly TimedWrites[]): number =>
   rounded(sumOf(timed, ({ totalMs }) => totalMs) / sumOf(timed, ({ count }) => count))
 
 /** The latency of all writes in these buckets. Null if none was timed or caught. */
-export function latencyIn(buckets: readonly ActivityBucket[]): Pick<Slowness, 'basis' | 'latencyMs'> | null {
+export function latencyIn(
+  buckets: readonly ActivityBucket[],
+): Pick<Slowness, 'basis' | 'latencyMs' | 'statements'> | null {
   const ofWriters = buckets.filter(({ takesWrites }) => takesWrites)
   const timed = ofWriters.flatMap(({ timed: own }) => own ?? [])
   if (timed.length > 0) return { basis: 'measured', latencyMs: meanMs(timed) }
   const clients = ofWriters.flatMap((each) => each.clients)
   const groups = [...Map.groupBy(clients, clientKey).values()]
     .flatMap((own) => HOLDUPS.map((holdup) => own.flatMap(({ caught }) => caught?.[holdup] ?? [])))
-    .flatMap((caught) => (caught.length > 0 ? { count: countOf(caught), latencyMs: sampledMs(caught) } : []))
+    .flatMap((caught) => (caught.length > 0 ? { caught, count: countOf(caught), latencyMs: sampledMs(caught) } : []))
   let half = sumOf(groups, ({ count }) => count) / 2
   const middle = groups.sort((one, other) => one.latencyMs - other.latencyMs).find(({ count }) => (half -= count) < 0)
-  if (middle) return { basis: 'sampled', latencyMs: middle.latencyMs }
+  if (middle)
+    return {
+      basis: 'sampled',
+      latencyMs: middle.latencyMs,
+      ...(areStatements(middle.caught) && { statements: middle.count }),
+    }
   const ofClients = clients.flatMap(({ timed: own }) => own ?? [])
   return ofClients.length > 0 ? { basis: 'measured', latencyMs: meanMs(ofClients) } : null
 }

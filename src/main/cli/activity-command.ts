@@ -6,6 +6,7 @@ import {
   ALSO_IN_PERIOD,
   lagText,
   latencyText,
+  periodLatencyText,
   rateText,
   WAIT_LABELS,
   writingText,
@@ -63,11 +64,7 @@ function figureLines(report: ActivityReport): string[] {
   const withoutLatency = verdict === 'usual' ? 'too short for a poll to catch' : 'unknown'
   return columnLines([
     ['Client writes', writes.now === null ? 'unknown' : rateText(writes.now), before(writes.before, rateText)],
-    [
-      'Write latency',
-      latency.now === null ? withoutLatency : formatLatency(latency.now),
-      before(latency.before, formatLatency),
-    ],
+    ['Write latency', periodLatencyText(report)?.en ?? withoutLatency, before(latency.before, formatLatency)],
     ['Replication lag', ...lagPeak(report)],
   ])
 }

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { ActivityQuery, ActivityReport } from '#contract/activity'
-import { activityFields } from '#contract/activity-fields'
+import { activityFields, periodLatencyText } from '#contract/activity-fields'
 import { blockedMember } from '#contract/activity-periods'
 import { HOSTS_HISTORY_ID } from '#contract/hosts'
 import { OpenBucket, type ActivityBucket } from '#core/activity'
@@ -192,6 +192,17 @@ test.each([
   sample({ nodeId: 'n1', peerId: 'n2', metric: 'lag-seconds' }, 15 * MIN, (atMs) => (atMs === peakMs ? 38 : 0))
   record(bucketsFrom(START, 15 * MIN))
   expect(activityFields(await report()).also[0]?.text.en).toMatch(text)
+})
+
+test('the last seconds of one long statement are not the latency of writes', async () => {
+  const caught = { lock: { polls: 4, count: 1, carried: 1, ageMs: 45_000, oldestMs: 46_000 } }
+  const ending = (atMs: number) => calm(atMs, { clients: [writer('cleanup', atMs, atMs === FROM ? { caught } : {})] })
+  record(bucketsFrom(START, 10 * MIN), bucketsFrom(FROM, MIN, ending))
+  const read = await report()
+  expect([activityFields(read).title.en, periodLatencyText(read)?.en]).toEqual([
+    'Writes were as fast as before',
+    '46 s (one statement)',
+  ])
 })
 
 test('a slowdown ends with the period, although its last bucket has only begun', async () => {

@@ -44,6 +44,7 @@ export function summaryOf(
       now: latency?.latencyMs ?? null,
       before: earlier?.latencyMs ?? null,
       basis: (latency ?? earlier)?.basis ?? 'sampled',
+      ...(latency?.statements && { statements: latency.statements }),
     },
     verdict: verdictOf(now, before, slow),
     clients: clientRows(now, slow),

@@ -1,7 +1,7 @@
 /** The figures above the three charts: the period's value against the time before, or why there is none. */
 import { computed } from 'vue'
 import type { ActivityReport } from '#contract/activity'
-import { lagText, latencyText, rateText } from '#contract/activity-fields'
+import { lagText, latencyText, periodLatencyText, rateText } from '#contract/activity-fields'
 import { t, type Text } from '#core/base'
 import { labelIn, tr, translate } from '#renderer/ui/i18n'
 import { lagPeaks } from './model'
@@ -38,11 +38,12 @@ export function useFigures(report: () => ActivityReport, nameOf: (nodeId: string
     if (now === null) return unknown(observedMs === 0 ? 'unrecorded' : 'writes')
     return { value: rateText(now), note: earlier === null ? '' : before(rateText(earlier)) }
   }
-  function latencyOf({ latencyMs: { now, before: earlier, basis }, observedMs, verdict }: ActivityReport) {
+  function latencyOf(read: ActivityReport) {
+    const [{ latencyMs, observedMs, verdict }, now] = [read, periodLatencyText(read)]
     const reason = ({ 'no-writes': 'idle', usual: 'uncaught', slow: 'latency', unknown: 'latency' } as const)[verdict]
     if (now === null) return unknown(observedMs === 0 ? 'unrecorded' : reason)
-    const textOf = (ms: number): string => translate(latencyText(ms, basis))
-    return { value: textOf(now), note: earlier === null ? '' : before(textOf(earlier)) }
+    const { before: earlier, basis } = latencyMs
+    return { value: translate(now), note: earlier === null ? '' : before(latencyText(earlier, basis)) }
   }
   function lagOf(read: ActivityReport) {
     const { series } = read
