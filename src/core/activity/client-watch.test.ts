@@ -158,7 +158,10 @@ test.each([
   ['the engine’s own lone write does not date the silence', 1, 6],
   ['writes that keep coming end it', 4, undefined],
 ])('%s', (_, count, tensOfSeconds) => {
-  const lone = Array.from({ length: count }, (): Phase[] => [[6, {}], [1, { writes: 1 }]])
+  const lone = Array.from({ length: count }, (): Phase[] => [
+    [6, {}],
+    [1, { writes: 1 }],
+  ])
   const { silence } = play([BUSY, ...lone.flat(), [4, {}]])
   expect(silence && Math.round(silence.sinceMs / 10_000)).toBe(tensOfSeconds)
 })
@@ -249,7 +252,10 @@ describe('a console that attaches during the fault', () => {
   })
 
   test('failed logins are a warning where nothing is known but that the member has taken writes', () => {
-    expect(play([BUSY, [60, { login: 5 }]], { attachAt: 70 })).toMatchObject({ failures: 0, coincidence: { isOfLogins: true } })
+    expect(play([BUSY, [60, { login: 5 }]], { attachAt: 70 })).toMatchObject({
+      failures: 0,
+      coincidence: { isOfLogins: true },
+    })
     expect(play([[60, { login: 5 }]]).coincidence).toBeUndefined()
   })
 

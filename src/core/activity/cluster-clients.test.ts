@@ -38,7 +38,11 @@ function sampleOf(application: string, client: Client, atMs: number): ClientSamp
 
 /** Returns the last verdicts, and the kinds of all. As on PostgreSQL, only the log tells a conflict from another error. */
 function play(phases: readonly Phase[], { hasLog = false, stored = [] } = {}) {
-  const cluster = new ClusterClients({ onBucket: () => undefined, inheritedFailure: () => undefined, storedActivity: () => stored })
+  const cluster = new ClusterClients({
+    onBucket: () => undefined,
+    inheritedFailure: () => undefined,
+    storedActivity: () => stored,
+  })
   const totals = new Map<string, number>()
   const logs: Record<string, LoggedError[]> = { n1: [], n2: [] }
   const add = (key: string, rate = 0): number => {
@@ -96,7 +100,7 @@ function play(phases: readonly Phase[], { hasLog = false, stored = [] } = {}) {
       }
     }
   const [n1, n2] = MEMBERS.map((id): ClientWrites => cluster.verdictOn(id) ?? {})
-  return { n1: n1!, n2: n2!, seen: [...seen] }
+  return { n1: n1!, n2: n2!, seen: [...seen], buckets: cluster.activity.closed }
 }
 
 const shop = { writes: 4 }

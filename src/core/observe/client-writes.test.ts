@@ -125,7 +125,10 @@ test.each([
   [{ clientWrites: { slow: { ...SLOW, holdup: 'own', share: 0.1 } } }, 'writes.slow'],
   [{ clientWrites: { coincidence: FAILURE } }, 'writes.clients-failing'],
 ] as const)('the headline for %j is %s', (report, headline) => {
-  const { sentence, evidence } = derive(momentOf([{ ...leader('n2'), ...report }, responding('n1'), responding('n3')]), NOW)
+  const { sentence, evidence } = derive(
+    momentOf([{ ...leader('n2'), ...report }, responding('n1'), responding('n3')]),
+    NOW,
+  )
   expect(besideEvidence(sentence, evidence?.sentence?.key).key).toBe(headline)
 })
 

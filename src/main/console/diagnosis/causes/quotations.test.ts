@@ -87,6 +87,18 @@ async function explain(log: Log, setup: Setup = {}) {
   return { diagnosis, evidence, kinds, cause: rootCauseOf(diagnosis)?.kind, quoted: newMessages(evidence) }
 }
 
+test('a first look finds a changed setting in the log, and whether the error names it', async () => {
+  const changed = (name: string): Log[number] => [-900, `LOG:  parameter "${name}" changed to "secret"`]
+  const log = [changed('work_mem'), changed('statement_timeout'), ...series(-20, 30, TIMEOUT)]
+  const { diagnosis } = await explain(log, { isOnsetUnseen: true })
+  expect(diagnosis.loggedChanges?.map(({ metric }) => metric)).toEqual([
+    'parameter.work_mem',
+    'parameter.statement_timeout',
+  ])
+  expect(diagnosis.namedChanges).toEqual(['parameter.statement_timeout'])
+  expect(JSON.stringify(diagnosis)).not.toContain('secret')
+})
+
 test('a flood of an everyday error is quoted with its count, and steady errors and a typo are not', async () => {
   const typo = 'ERROR:  column "x" does not exist\nSTATEMENT:  select x'
   const { quoted } = await explain([
@@ -283,7 +295,12 @@ describe('a new line stands in for the cause only through a link to the symptom'
     ['the last words of a start', [...STOP, [5, `${STARTING}\nFATAL:  odd`]], DOWN, 'start'],
     ['the warning of a start that was killed', [...STOP, [5, `${STARTING}\nWARNING:  this may fail`]], DOWN, undefined],
     ['a write that keeps failing', series(0, 30, TIMEOUT), {}, 'clients'],
-    ['a failed write that is too rare for the counted errors', series(0, 30, TIMEOUT, 10), { member: { clientErrorsPerSecond: 20 } }, undefined],
+    [
+      'a failed write that is too rare for the counted errors',
+      series(0, 30, TIMEOUT, 10),
+      { member: { clientErrorsPerSecond: 20 } },
+      undefined,
+    ],
     ['a write that failed once', [[0, TIMEOUT]], {}, undefined],
     ['a write that keeps failing beside a member that is down', series(0, 30, TIMEOUT), DOWN, undefined],
     ['a write that keeps failing while a replica lags', series(0, 30, TIMEOUT), LAGGING, undefined],

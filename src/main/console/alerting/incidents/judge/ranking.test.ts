@@ -72,7 +72,11 @@ test('a change that the error names is the cause, and is undone', () => {
 })
 
 test('coincidences are clues, the most telling first', () => {
-  const reload = changeOf('', { kind: 'command-changed', metric: 'command.reload', sentence: { key: 'change.reload', parameters: {} } })
+  const reload = changeOf('', {
+    kind: 'command-changed',
+    metric: 'command.reload',
+    sentence: { key: 'change.reload', parameters: {} },
+  })
   const record = recordWith([reload, changeOf('work_mem', { atMs: SINCE_MS - 600_000 }), TABLE])
   const precedingRun = { atMs: SINCE_MS - 5_000, title: { en: 'Restart', 'zh-CN': '重启' } }
   const { cause, clues } = judge({ ...record, facts: { ...record.facts!, precedingRun } })
