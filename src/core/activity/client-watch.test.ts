@@ -162,7 +162,7 @@ test.each([
     [6, {}],
     [1, { writes: 1 }],
   ])
-  const { silence } = play([BUSY, ...lone.flat(), [4, {}]])
+  const { silence } = play([BUSY, ...lone.flat(), [7, {}]])
   expect(silence && Math.round(silence.sinceMs / 10_000)).toBe(tensOfSeconds)
 })
 

@@ -269,8 +269,11 @@ describe('slow writes', () => {
     expect(play([slowed(45, { ms: 2_300, wait: 'lock', blocker })]).seen).toEqual(['lock'])
   })
 
-  test('writes that are slow from the first poll are compared with the stored past, or with nothing', () => {
-    const phases = [slowed(90, { ms: 900 })]
+  test.each([
+    ['writes that are slow', { ms: 900 }],
+    ['workers that contend', { ms: 900, wait: 'lock', blocker: { application: 'shop', user: 'shop' } }],
+  ] as const)('%s from the first poll are compared with the stored past, or with nothing', (_, slow) => {
+    const phases = [slowed(300, slow)]
     const first = play(phases)
     expect(first.n1.slow).toMatchObject({ holdup: 'own', isUncompared: true })
     expect(play(phases, { stored: first.buckets }).seen).toEqual([])
@@ -282,7 +285,6 @@ describe('slow writes', () => {
     ['one long job of the writer', [STEADY, [300, { shop: { writes: 1, slow: { ms: 40_000 } } }]]],
     ['one lock', [STEADY, slowed(9, { ms: 9_000, wait: 'lock', blocker }), STEADY]],
     ['a new job’s long statements', [STEADY, [300, { shop, job: { writes: 1, slow: { ms: 3_000 } } }]]],
-    ['workers that contend', [slowed(300, { ms: 900, wait: 'lock', blocker: { application: 'shop', user: 'shop' } })]],
   ])('%s is nothing', (_, phases) => {
     expect(play(phases).seen).toEqual([])
   })
