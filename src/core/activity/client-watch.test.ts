@@ -159,10 +159,10 @@ test.each([
   ['writes that keep coming end it', 4, undefined],
 ])('%s', (_, count, tensOfSeconds) => {
   const lone = Array.from({ length: count }, (): Phase[] => [
-    [6, {}],
+    [9, {}],
     [1, { writes: 1 }],
   ])
-  const { silence } = play([BUSY, ...lone.flat(), [7, {}]])
+  const { silence } = play([BUSY, ...lone.flat(), [9, {}]])
   expect(silence && Math.round(silence.sinceMs / 10_000)).toBe(tensOfSeconds)
 })
 

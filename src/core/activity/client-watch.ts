@@ -40,7 +40,6 @@ const RUN_GAP_MS = 30_000
 const DOUBT = { forMs: 10_000, periods: 12 } as const
 /** Some engines update their counters of errors only after seconds. */
 const EARLY_PERIODS = 3
-const IDLE_PERIODS = 8
 const LIFETIME_WRITES_MIN = 100
 const TOLERATED_MAX = 128
 /** After this long, an idle member is no news, and a time of day is ambiguous. */
@@ -187,7 +186,7 @@ export class ClientWatch {
   }
 
   get isIdle(): boolean {
-    return !this.isTooEarly && !this.#periods.slice(-IDLE_PERIODS).some(writesIn)
+    return !this.isTooEarly && !this.#periods.slice(-PERIODS.recent).some(writesIn)
   }
 
   /** True for some seconds after writes have fallen steeply. */

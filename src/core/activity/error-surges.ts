@@ -106,7 +106,8 @@ export function withoutStragglers(periods: readonly Period[]): readonly Period[]
   const leastWrites = STRAGGLERS.share * median(periods.map(writesIn).filter(Boolean))
   // The next period may have the last writes of the clients.
   const endAt = periods.findLastIndex(({ writes }) => writes > leastWrites) + 2
-  if (periods.slice(endAt).filter(writesIn).length > STRAGGLERS.periodsMax) return periods
+  const count = periods.slice(endAt).filter(writesIn).length
+  if (count === 0 || count > STRAGGLERS.periodsMax) return periods
   return periods.map((each, at) => (at < endAt ? each : { ...each, writes: 0 }))
 }
 
