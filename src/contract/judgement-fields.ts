@@ -212,6 +212,17 @@ export function causeQuotation(
 const quoted = (line: CountedLine): LocalizedMessage =>
   message('field.cause.quotation', { text: truncate(entryText(line), QUOTED_CHARACTERS_MAX) })
 
+const clueMessage = ({ sentence }: JudgedCause): LocalizedMessage => ({
+  ...message('field.cause.clue'),
+  rest: [sentence],
+})
+
+/** Returns the cause and, if that explains little, the first clue: for a place that has no fields. */
+export const causeMessages = ({ cause, clues: [clue] = [] }: Judgement): LocalizedMessage[] => [
+  ...(cause ? [{ ...message('field.cause.label'), rest: [cause.sentence] }] : []),
+  ...(clue && isUnexplained(cause) ? [clueMessage(clue)] : []),
+]
+
 function causeContent(
   { cause, proofs, clues: [clue] = [] }: Judgement,
   evidence: Evidence | null | undefined,
@@ -224,10 +235,7 @@ function causeContent(
   const detail = statement ?? (links && newMessages(evidence).find(({ link }) => link && links.includes(link)))
   const value = cause?.sentence ?? message('field.unknown')
   if (detail) return { value, detail: quoted(detail) }
-  return {
-    value,
-    ...(clue && isUnexplained(cause) && { detail: { ...message('field.cause.clue'), rest: [clue.sentence] } }),
-  }
+  return { value, ...(clue && isUnexplained(cause) && { detail: clueMessage(clue) }) }
 }
 
 /** Returns what an incident did to one cluster: its outage, its new leader if it has one, and its loss. */

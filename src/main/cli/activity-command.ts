@@ -12,15 +12,19 @@ import {
   writingText,
   type WordedFinding,
 } from '#contract/activity-fields'
-import { blockedMember } from '#contract/activity-periods'
+import { blockedMember, explainingIncident } from '#contract/activity-periods'
+import { partIn } from '#contract/incident-groups'
+import { causeMessages } from '#contract/judgement-fields'
 import { PEAK_FIGURES, type PeakFigure } from '#contract/peaks'
 import { commandLine } from '#contract/receivers'
 import { endableBlocker } from '#contract/sessions'
 import { english, oneLine } from '#core/base'
 import { WAITS } from '#core/observation'
+import { formatInEnglish } from '#console/engines/messages'
 import { periodOf, publicActivity, readActivity, type ReadReport, type TypedPeriod } from '../public-json/activity'
 import { isFitted, paint } from '../terminal/screen'
 import { wrapped } from '../terminal/wrap'
+import { incidentsBetween } from './alerts/find-incident'
 import { columnLines, tableLines } from './columns'
 import type { Context } from './context'
 import { defineCommand } from './define-command'
@@ -142,7 +146,16 @@ async function showActivity(
   const read = must(await readActivity(context.attempt, query, { member }))
   const name = clusterName(clusterId) ?? cluster
   const step = await terminateLines(context, { clusterId: query.clusterId, name }, blockedMember(read.report, nowMs))
-  return printed(formatActivity(name, read, step), EXIT.ok, publicActivity(name, read))
+  const incidents = await incidentsBetween(context, query.clusterId, period.fromMs, period.toMs)
+  const { judgement } =
+    explainingIncident(
+      incidents.map((each) => partIn(each, query.clusterId)),
+      period,
+    ) ?? {}
+  const cause = (judgement ? causeMessages(judgement) : []).flatMap((each) =>
+    wrapped(oneLine(formatInEnglish(each)), 2),
+  )
+  return printed(formatActivity(name, read, [...cause, ...step]), EXIT.ok, publicActivity(name, read))
 }
 
 export const activityCommand = (): Command =>
