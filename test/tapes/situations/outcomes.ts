@@ -84,7 +84,6 @@ const TRANSACTION = {
   txnNumber: { $numberLong: '1' },
   autocommit: false,
 }
-const defaultConcern = (w: unknown): string => JSON.stringify({ setDefaultRWConcern: 1, defaultWriteConcern: { w } })
 
 const FAULTS: Situations = {
   'postgres.read-only-default': {
@@ -243,7 +242,8 @@ const FAULTS: Situations = {
   'redis.keys-command': {
     culprit: /\bKEYS\b|\bkeys (command|cart|\?)|command keys|[`"“]keys[`"”]/,
     settings: ['enable-debug-command yes'],
-    prepare: ({ db }, leader) => db.query(leader.name, 'debug populate 250000'),
+    // DEBUG POPULATE is not replicated.
+    prepare: ({ db }) => Promise.all(db.hosts.map(({ name }) => db.query(name, 'debug populate 250000'))),
     begin: repeating('keys cart:*', 0, 2),
   },
 }
