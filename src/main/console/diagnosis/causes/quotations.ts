@@ -54,7 +54,8 @@ function usualOnPeers(member: Member, members: readonly Member[], incident: Case
   return new Set(
     peers.flatMap((peer) => {
       const { baseline, counts } = messagesOf(peer, incident)
-      const current = incident.isOnsetUnseen && !isAffected(peer, incident) ? counts : []
+      // A client that fails often tries each member.
+      const current = incident.isOnsetUnseen && !member.clientsFail && !isAffected(peer, incident) ? counts : []
       return [...Object.keys(baseline.counts), ...current.map(({ key }) => key)]
     }),
   )
