@@ -21,8 +21,10 @@ export class Player implements Deck {
   readonly unrecorded = new Set<string>()
   readonly #tape: Tape
   readonly #timelines: Record<string, Timeline>
+  readonly #keepsDelays: boolean
 
-  constructor(tape: Tape) {
+  constructor(tape: Tape, keepsDelays = false) {
+    this.#keepsDelays = keepsDelays
     const { fault, injected, heal } = tape.cues
     this.#tape = tape
     this.#timelines =
@@ -64,7 +66,7 @@ export class Player implements Deck {
     const timeline = this.#timelines[peer] ?? new Timeline({}, [])
     for (let untilMs; (untilMs = timeline.hangsUntil(exchange, Date.now()));) await sleep(untilMs - Date.now())
     const sample = timeline.sampleFor(exchange, Date.now())
-    await sleep(ROUND_TRIP_MS)
+    await sleep(this.#keepsDelays && sample ? Math.max(ROUND_TRIP_MS, sample.endMs - sample.sentMs) : ROUND_TRIP_MS)
     if (sample === undefined) {
       this.unrecorded.add(`${peer} ${request}`)
       return exchange.unavailable()

@@ -61,7 +61,7 @@ async function play(tape: Tape, mode: Mode, home: string, truth: Truth): Promise
   const { spans, verdictMs } = scheduleOf(mode, tape.cues)
   const setup = setupOf(mode, tape.setup)
   const stepMs = 1_000 * (POLL_SECONDS[mode] ?? 1)
-  const player = new Player(tape)
+  const player = new Player(tape, truth.keepsDelays)
   const transcript = new Transcript(tape.cues.fault)
   const snapshots: Snapshot[] = []
   const errors: string[] = []

@@ -80,6 +80,8 @@ export interface Truth {
   readonly bystander?: RegExp
   /** Every mode is graded by `culprit` alone, and only a watching and a late console are replayed. */
   readonly hasOnlyCulprit?: true
+  /** The fault delays replies, so each takes as long as it did live. */
+  readonly keepsDelays?: true
   /** A process ended abruptly, or could not start. A console that was closed must report that. */
   readonly isCrash?: true
   /** Whether the primary returned without data that it had replicated. Omitted if that is not graded. */

@@ -240,6 +240,7 @@ const FAULTS: Situations = {
     begin: changedApplication((query) => query(`kv/put {"key":"${btoa('state')}","value":"${'eHh4'.repeat(12_000)}"}`)),
   },
   'redis.keys-command': {
+    keepsDelays: true,
     culprit: /\bKEYS\b|\bkeys (command|cart|\?)|command keys|[`"“]keys[`"”]/,
     settings: ['enable-debug-command yes'],
     // DEBUG POPULATE is not replicated.
