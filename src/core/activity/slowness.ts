@@ -24,8 +24,8 @@ const USUAL_SHARE = 0.2
 const BASELINE_MIN = 2
 /** Without a baseline, a faster write may be as usual, as with a distant standby. */
 const NEVER_USUAL_MS = 400
-/** The same for the mean of all writes, apart from their waits for standbys. */
-const NEVER_USUAL_MEAN_MS = 200
+/** The same for the mean of all of a member's writes, apart from their waits for standbys. */
+const NEVER_USUAL_MEAN_MS = 100
 /** One long statement is a job, and no slowdown. */
 const WRITES_MIN = 3
 /** Other writes go on if they keep this rate, and this share of their earlier one. */
