@@ -167,7 +167,7 @@ export const PARTS = {
   tapes: {
     about: 'Records each situation of the [tapes](tapes.md) again, into `test-results/tapes`',
     isByName: true,
-    engines: ['etcd', 'mariadb', 'mongodb', 'mysql', 'patroni', 'postgres', 'redis', 'sentinel'],
+    engines: ['etcd', 'galera', 'mariadb', 'mongodb', 'mysql', 'patroni', 'postgres', 'redis', 'sentinel'],
     of: (engine) => ({
       argv: vitest('--project=nightly', 'test/nightly/tapes'),
       env: { SITUATIONS: engine, TEST_CONCURRENCY: '2' },

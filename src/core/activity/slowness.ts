@@ -167,6 +167,9 @@ const shareOf = (caught: readonly CaughtWrites[], buckets: readonly ActivityBuck
 const rateIn = (buckets: readonly ActivityBucket[]): number =>
   median(buckets.flatMap(({ writesPerSecond }) => writesPerSecond ?? []))
 
+const writesIn = (buckets: readonly ActivityBucket[]): number =>
+  sumOf(buckets, ({ writesPerSecond = 0 }) => (writesPerSecond * BUCKET_MS) / 1_000)
+
 const haveOthersGoneOn = (period: readonly ActivityBucket[], before: readonly ActivityBucket[]): boolean =>
   rateIn(period) >= Math.max(OTHERS.perSecond, OTHERS.share * rateIn(before))
 
@@ -182,7 +185,7 @@ function slowShareIn(seen: readonly Seen<CaughtWrites>[], name: ClientName, hold
     return BUCKET_MS * Math.min(sessions, writing?.sessions ?? sessions)
   })
   const slow = Math.max(countOf(caught), busyMs / Math.max(1, sampledMs(caught)))
-  return slow / sumOf(buckets, ({ writesPerSecond = 0 }) => (writesPerSecond * BUCKET_MS) / 1_000)
+  return slow / writesIn(buckets)
 }
 
 /** The mean time for which a commit waits for standbys, by Little's law. Undefined if writes were not counted. */
@@ -305,24 +308,20 @@ function measuredSlowness(
   if (name && usualMs === undefined && before.length >= BASELINE_MIN) return null
   // Some drivers report waits for standbys only while they are slow.
   const wasFast = isStandby && before.length >= BASELINE_MIN
-  const leastMs =
-    usualMs === undefined
-      ? wasFast
-        ? SLOW_MS
-        : isStandby
-          ? NEVER_USUAL_MS
-          : NEVER_USUAL_MEAN_MS
-      : FACTOR[holdup] * usualMs
+  const neverUsualMs = isStandby || name ? NEVER_USUAL_MS : NEVER_USUAL_MEAN_MS
+  const leastMs = usualMs === undefined ? (wasFast ? SLOW_MS : neverUsualMs) : FACTOR[holdup] * usualMs
   const latencyMs = meanMs(timed)
   if (latencyMs < leastMs) return null
   const slow = seen.filter(({ value }) => meanMs([value]) >= leastMs / 2)
   const clients = slow.flatMap(({ bucket }) => (name ? (clientIn(bucket, name) ?? []) : bucket.clients))
+  const isPartial = name && !isStandby && haveOthersGoneOn(period, before)
   return {
     ...slownessOf(slow, holdup),
     ...workOf(clients.flatMap(({ caught }) => caught?.[holdup] ?? [])),
     ...(name && { client: { application: name.application, user: name.user } }),
     basis: 'measured',
     latencyMs,
+    ...(isPartial && extentOf([{ share: sumOf(timed, ({ count }) => count) / writesIn(period) }])),
     ...(usualMs !== undefined && { usualMs }),
   }
 }

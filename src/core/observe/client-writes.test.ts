@@ -94,6 +94,15 @@ test('a doubt is neither health nor an issue', () => {
   expect(derivation).toMatchObject({ writes: 'unknown', ownWrites: 'accepted', need: 'watch', issues: seen({}).issues })
 })
 
+test('failed logins at a first look leave it unknown whether writes succeed', () => {
+  const derivation = seen({ failingLogins: FAILURE, coincidence: { ...FAILURE, isOfLogins: true } })
+  expect(derivation).toMatchObject({
+    writes: 'unknown',
+    ownWrites: 'accepted',
+    sentence: { key: 'writes.logins-failing' },
+  })
+})
+
 test('failed logins alone are quoted with their code, and raise no issue', () => {
   const derivation = seen({ failingLogins: { code: 'WRONGPASS', errorsPerSecond: 2 } })
   expect(derivation).toMatchObject({

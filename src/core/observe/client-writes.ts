@@ -126,9 +126,12 @@ const headed = (sentence: LocalizedMessage, key: string | undefined): LocalizedM
 /** Writes do not go on if no client makes any, and either the leader's writers have left or logins fail. */
 function withIdleClients(derived: ClusterDerivation, members: readonly NodeObservation[]): ClusterDerivation {
   const sentence = joinMessages(derived.sentence, ...idleNotes(members))
-  const { silence, failingLogins } = members.find(({ nodeId }) => nodeId === soleLeaderOf(derived))?.clientWrites ?? {}
+  const { silence, failingLogins, coincidence } =
+    members.find(({ nodeId }) => nodeId === soleLeaderOf(derived))?.clientWrites ?? {}
+  const mayBeLockedOut = coincidence && failingLogins && derived.writes === 'accepted'
   return {
     ...derived,
+    ...(mayBeLockedOut && { writes: 'unknown', ownWrites: derived.writes }),
     sentence: headed(sentence, failingLogins ? 'writes.logins-failing' : silence && 'writes.silent'),
   }
 }

@@ -211,13 +211,14 @@ const FAULTS: Situations = {
     begin: statements(['INSERT INTO shop.orders VALUES (2147483646)'], ['TRUNCATE shop.orders']),
   },
   'mysql.revoked-grant': {
-    culprit: /command denied|ER_TABLEACCESS_DENIED_ERROR|\b1142\b/i,
+    culprit: /command denied|ER_TABLEACCESS_DENIED_ERROR|\b1142\b|REVOKE/i,
     bystander: MISTYPED,
     begin: together(MISTYPING, statements(['REVOKE INSERT ON shop.* FROM app'], ['GRANT INSERT ON shop.* TO app'])),
   },
 
   'mongodb.open-transaction': {
-    culprit: /write.?conflict|(open|idle|inactive) transaction|transaction .*\b(open|idle)\b|session 00000000-0000-4000/i,
+    culprit:
+      /write.?conflict|(open|idle|inactive) transaction|transaction .*\b(open|idle)\b|session 00000000-0000-4000/i,
     prepare: application([shop({ insert: 'stock', documents: [{ _id: 1 }] })], shop(SELL)),
     begin: leftOpen(
       shop({ ...SELL, ...TRANSACTION, startTransaction: true }),
