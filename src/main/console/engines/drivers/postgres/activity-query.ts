@@ -120,7 +120,7 @@ export const ACTIVITY = `with sessions as materialized (${SESSIONS})
   select current_setting('track_activities')::bool as "isTracked", ${rowsAsJson(CLIENTS)} as clients,
     ${rowsAsJson(WRITES)} as writes, ${rowsAsJson(READERS)} as readers, ${rowsAsJson(INSERTS)} as inserts`
 
-/** Not part of the status: it is sent only while some transaction is that old. It has the oldest read of each client. */
+/** Each client's oldest long read. Unlike the status, it is sent only while some transaction is that old. */
 export const LONG_READS_QUERY = json(
   `select ${rowsAsJson(`select distinct on (application_name, usesysid)
     application_name as application, pg_get_userbyid(usesysid) as user,

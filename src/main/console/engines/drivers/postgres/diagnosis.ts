@@ -1,6 +1,5 @@
 /** The queries that are sent only while the status shows a symptom. */
 import * as v from 'valibot'
-import { sumOf } from '#core/activity'
 import type { Text } from '#core/base'
 import { ACTIVITY_LIMITS, WAITS } from '#core/observation'
 import type { MemberConnection } from '../../connection/member-connection'
@@ -16,6 +15,7 @@ import {
   type Locks,
 } from './lock-queues'
 import { cachedFor, queryJson } from './monitoring-connection'
+import { keyOf } from './known-clients'
 import { clientName, json, name, number } from './columns'
 import type { Status } from './queries'
 import { RelationNames } from './relation-names'
@@ -57,13 +57,15 @@ export interface Diagnosis extends Partial<LongReads> {
 export const keepsAborting = ({ transactions }: Status): boolean =>
   (transactions?.aborted ?? 0n) >= (transactions?.committed ?? 0n) + 3n
 
-/** True if some transaction is old, and more sessions run a statement than are seen to write. */
+/** True if some transaction is old, and a session runs a statement that is none of its client's writes. */
 function mayReadLong({ sessions, activity, nowMs }: Status): boolean {
   if (!activity || nowMs - (sessions?.transactionSinceMs ?? nowMs) < ACTIVITY_LIMITS.longReadMs) return false
-  const running = sumOf(WAITS, (wait) =>
-    wait === 'client' ? 0 : (activity.clients[0]?.active[WAITS.indexOf(wait)] ?? 0),
+  return activity.clients.slice(1).some((client) =>
+    WAITS.some((wait, at) => {
+      const writes = activity.writes.filter((each) => each.wait === wait && keyOf(each) === keyOf(client))
+      return wait !== 'client' && writes.length < Math.min(client.active[at] ?? 0, ACTIVITY_LIMITS.writes)
+    }),
   )
-  return running > activity.writes.filter(({ wait }) => wait !== 'client').length
 }
 
 async function isDiskFull(client: PgConnection): Promise<boolean> {
