@@ -232,8 +232,10 @@ export class OpenBucket {
       tally.writing = { fromMs, toMs: atMs, sessions: Math.max(sessions, writers) }
     }
     const ageScale = ageScaleOf(client)
-    const byHoldup = Map.groupBy(writes.slice(0, ACTIVITY_LIMITS.writes), (write) => holdupOf(write, tally))
-    for (const [holdup, listed] of byHoldup) {
+    if (writes.length === 0) return
+    const holdups = writes.slice(0, ACTIVITY_LIMITS.writes).map((write) => holdupOf(write, tally))
+    for (const holdup of new Set(holdups)) {
+      const listed = writes.filter((_write, at) => holdups[at] === holdup)
       const own = (tally.catches ??= new Map<Holdup, Catches>()).get(holdup) ?? noCatches()
       tally.catches.set(holdup, own)
       this.#count(own, listed, atMs, writes.length < ACTIVITY_LIMITS.writes)

@@ -126,7 +126,9 @@ export function latencyIn(
   const timed = ofWriters.flatMap(({ timed: own }) => own ?? [])
   if (timed.length > 0) return { basis: 'measured', latencyMs: meanMs(timed) }
   const clients = ofWriters.flatMap((each) => each.clients)
-  const groups = [...Map.groupBy(clients, clientKey).values()]
+  const byName = new Map(clients.map((each): [string, ClientBucket[]] => [clientKey(each), []]))
+  for (const each of clients) byName.get(clientKey(each))?.push(each)
+  const groups = [...byName.values()]
     .flatMap((own) => HOLDUPS.map((holdup) => own.flatMap(({ caught }) => caught?.[holdup] ?? [])))
     .flatMap((caught) => (caught.length > 0 ? { caught, count: countOf(caught), latencyMs: sampledMs(caught) } : []))
   let half = sumOf(groups, ({ count }) => count) / 2
