@@ -1,5 +1,6 @@
 import pg from 'pg'
 import type { MemberConnection } from '#console/engines/connection/member-connection'
+import { LONG_READS_QUERY } from '#console/engines/drivers/postgres/activity-query'
 import { BASE_BACKUPS_QUERY } from '#console/engines/drivers/postgres/base-backups'
 import { isQueryError, type PgConnection } from '#console/engines/drivers/postgres/connection'
 import { DEFAULTS } from '#console/engines/drivers/postgres/constants'
@@ -89,7 +90,7 @@ export async function postgres(
         request,
         ...(isInfo && { encode: (rows) => JSON.stringify(rows).replace(`pid\\":${pid},`, `pid\\":${OWN_PID},`) }),
         decode: (reply, playback) => decodeRows(request, reply, playback),
-        ifNeverSent: text.endsWith(BASE_BACKUPS_QUERY) ? [['{}']] : undefined,
+        ifNeverSent: [BASE_BACKUPS_QUERY, LONG_READS_QUERY].some((each) => text.endsWith(each)) ? [['{}']] : undefined,
         unavailable: () => {
           throw Object.assign(new pg.DatabaseError('not recorded', 0, 'error'), { code: '0A000' })
         },
