@@ -11,7 +11,7 @@ import { joinMessages } from './summary'
 import type { ClusterDerivation, HealthIssue, LocalizedMessage, Thresholds } from './types'
 
 export const CLIENT_WRITES_FAILING = 'client-writes-failing'
-const ERRORS_ROSE = 'client-errors-rose'
+export const ERRORS_ROSE = 'client-errors-rose'
 
 type WriteStatus = Pick<ClusterDerivation, 'writes' | 'ownWrites'>
 type Failing = NodeObservation & { readonly failure: ClientFailure }

@@ -4,10 +4,11 @@ import { judgementMessage } from '#contract/judgement-messages'
 import type { Assignment } from '#contract/plans'
 import { UNIT_MS } from '#core/base'
 import type { LocalizedMessage } from '#core/observe'
+import { ERRORS_ROSE } from '#core/observe/client-writes'
 import { isSlowness } from '#core/observe/slow-writes'
 import { isNamedIn, kinshipOf } from '#console/diagnosis/changes/naming'
 import { formatInEnglish } from '#console/engines/messages'
-import { namesSetting } from '#console/engines/rule-records'
+import { alertRuleAdvising, namesSetting, traitsOf } from '#console/engines/rule-records'
 import type { Account } from '../account'
 import { firstPolledMs } from '../write-stops'
 import { proof } from './claims'
@@ -21,14 +22,20 @@ export const ONSET_MS = UNIT_MS.min
 /** These say what has changed. A command or a file shows only that something has. */
 const DESCRIBED = ['parameter-changed', 'schema-changed', 'access-changed']
 
-function fits({ head, diagnosis }: Account, change: IncidentChange): boolean {
+/** A shared rule knows no setting, so one that any engine's rule names must at least be akin to the symptom. */
+function fits({ head, diagnosis }: Account, change: IncidentChange, symptom: string): boolean {
+  if (diagnosis?.namedChanges?.includes(change.metric)) return true
   const { parameter } = change.sentence.parameters
+  if (parameter === undefined) return false
+  const isAkin = alertRuleAdvising(head.advice) !== undefined || kinshipOf(symptom, change) > 0
   return (
-    diagnosis?.namedChanges?.includes(change.metric) === true ||
-    Object.values(head.sentence.parameters).some((each) => parameter && isNamedIn(String(each), change)) ||
-    (parameter !== undefined && namesSetting(head.advice, String(parameter)))
+    Object.values(head.sentence.parameters).some((each) => isNamedIn(String(each), change)) ||
+    (isAkin && namesSetting(head.advice, String(parameter)))
   )
 }
+
+const isAboutWrites = (code: string): boolean =>
+  isSlowness(code) || code === ERRORS_ROSE || traitsOf(code)?.shows?.includes('writes') === true
 
 /** Returns all that is known to have changed. A comparison knows more of a setting than the log. */
 export function changesBefore({ comparison, diagnosis, changedFirst = [] }: Account): IncidentChange[] {
@@ -45,11 +52,12 @@ function changeOf(run: NonNullable<Facts['precedingRun']>): IncidentChange {
 /** Of those that pass the same tests, the most telling comes first. */
 export function changeCandidatesOf(account: Account): Candidate[] {
   const { clusterId, head, facts, isStartUnknown } = account
-  const onsetMs = isSlowness(head.cause) ? account.sinceMs : firstPolledMs(account)
+  const onsetMs = Math.min(firstPolledMs(account), isAboutWrites(head.cause) ? account.sinceMs : Infinity)
   // A change does not explain why a running member has gone.
   if (onsetMs === Infinity || head.family === 'member' || account.failover) return []
   const sufferingIds = facts?.members.map(({ nodeId }) => nodeId) ?? []
-  const symptom = formatInEnglish(head.sentence)
+  const alerts = account.parts.filter(({ kind }) => kind === 'alert')
+  const symptom = [head, ...alerts].map(({ sentence }) => formatInEnglish(sentence)).join(' ')
   const weightOf = (change: IncidentChange): number =>
     Number(DESCRIBED.includes(change.kind)) + kinshipOf(symptom, change)
   return [...changesBefore(account), ...(facts?.precedingRun ? [changeOf(facts.precedingRun)] : [])]
@@ -61,7 +69,7 @@ export function changeCandidatesOf(account: Account): Candidate[] {
       return tested({ kind, clusterId, sentence }, proof(account, atMs, sentence), {
         onset: isDated ? !isOld : undefined,
         place: nodeId === null || (sufferingIds.length > 0 ? sufferingIds.includes(nodeId) : undefined),
-        fit: fits(account, change) || undefined,
+        fit: fits(account, change, symptom) || undefined,
       })
     })
 }

@@ -84,8 +84,14 @@ test('coincidences are clues, the most telling first', () => {
 })
 
 test('a busy host is the cause only of its own alert', () => {
-  const busy = { head: headOf('host-cpu'), keys: ['host-cpu:n2', `${BLOCKED}:id-pg2`] }
+  const sentence = { key: 'waits.standbys', parameters: { leader: 'pg2', count: 1, present: 0 } }
+  const busy = {
+    head: headOf('host-cpu'),
+    keys: ['host-cpu:n2', `${BLOCKED}:id-pg2`],
+    parts: [{ atMs: SINCE_MS, kind: 'alert' as const, sentence }],
+  }
   expect(judged([], busy).cause).toBeNull()
   expect(judged([changeOf('synchronous_standby_names')], busy).cause?.kind).toBe('parameter-changed')
+  expect(judged([changeOf('max_connections')], busy).cause).toBeNull()
   expect(judge(recordOf(busy, { members: [] })).cause?.kind).toBe('host-cpu')
 })
