@@ -1,17 +1,13 @@
 /** Ties changes to an incident's evidence: those that only a log shows, and those that the symptom names. Pure. */
 import type { Diagnosis } from '#contract/diagnosis'
-import type { LogEntry } from '#contract/logs'
 import { OUTCOMES } from '#core/observe/causes'
-import type { CauseTable } from '../../engines/cause-table'
 import { listChanges, RECENT_MS } from '../changes/describe'
 import type { Change } from '../changes/fingerprint'
 import { isNamedIn } from '../changes/naming'
 import { TIMING } from './capture'
 import { between, type Case, type Finding, type Member } from './finding'
+import { settingChangedBy } from './lines'
 import type { Quoted } from './quotations'
-
-export const settingChangedBy = (entry: LogEntry, table: CauseTable | undefined): string | undefined =>
-  entry.isClientText ? undefined : table?.settingChange?.exec(entry.message)?.[1]
 
 /** Viewers see these, so the values stay in the log. */
 function loggedChangesOf(members: readonly Member[], { clusterId, sinceMs, nodeIds }: Case) {

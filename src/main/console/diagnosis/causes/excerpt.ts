@@ -5,9 +5,8 @@ import type { CauseTable } from '../../engines/cause-table'
 import { readyLinesOf } from '../runs'
 import { healthyLinesOf, phasedLinesOf, type PhasedLine } from '../runs/phases'
 import { TIMING, type CapturedMember, type MessageCount, type Messages, type Period } from './capture'
-import { settingChangedBy } from './changes'
 import { byTime, type Member } from './finding'
-import { excerptOf, isOwn, keyOf, recognise } from './lines'
+import { excerptOf, isOwn, keyOf, recognise, settingChangedBy } from './lines'
 
 export interface Onset {
   readonly table: CauseTable | undefined

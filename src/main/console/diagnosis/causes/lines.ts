@@ -17,6 +17,9 @@ export interface Line extends LogEntry, LineOptions {
   readonly isCounter?: true
 }
 
+export const settingChangedBy = (entry: LogEntry, table: CauseTable | undefined): string | undefined =>
+  entry.isClientText ? undefined : table?.settingChange?.exec(entry.message)?.[1]
+
 export const OOM_KILL = /(?:(?:Memory cgroup o|O)ut of memory[^:]*: )?Kill(?:ed)? process (\d+) \(([^)]*)\)/
 
 const SYSTEM_LINES: Readonly<Record<string, readonly LineRule[]>> = {
