@@ -209,6 +209,12 @@ export function causeQuotation(
   return QUOTATION_LINKS.map((link) => lines.find((each) => each.link === link)).find(Boolean)
 }
 
+/** Returns the clues that are worth a list: the first stands beside the cause, and an explained cause needs none. */
+export const listedClues = (
+  { cause, clues = [] }: Judgement,
+  evidence: Evidence | null | undefined,
+): readonly JudgedCause[] => (clues.length > 1 && isUnexplained(cause) && !causeQuotation(cause, evidence) ? clues : [])
+
 const quoted = (line: CountedLine): LocalizedMessage =>
   message('field.cause.quotation', { text: truncate(entryText(line), QUOTED_CHARACTERS_MAX) })
 

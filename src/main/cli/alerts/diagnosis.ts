@@ -12,7 +12,7 @@ import {
   type Evidence,
 } from '#contract/diagnosis'
 import { causeSentence, type Judgement, type Proof } from '#contract/judgement'
-import { causeQuotation, proofRows } from '#contract/judgement-fields'
+import { causeQuotation, listedClues, proofRows } from '#contract/judgement-fields'
 import { entryText, isUndated } from '#contract/logs'
 import { oneLine, truncate } from '#core/base'
 import { formatTimeOfDay } from '#core/observe'
@@ -41,12 +41,12 @@ export const quote = (lines: readonly CountedLine[], detailMax = DETAIL_CHARACTE
 export const formatDiagnosis = (
   diagnosis: Diagnosis,
   evidence: Evidence | undefined,
-  { cause, clues = [] }: Judgement,
+  judgement: Judgement,
 ): string[] => [
   ...paragraph('Why it happened', [
-    ...(rootCauseOf(diagnosis) || causeQuotation(cause, evidence)
+    ...(rootCauseOf(diagnosis) || causeQuotation(judgement.cause, evidence)
       ? []
-      : wrapped(`  ${oneLine(formatInEnglish(causeSentence(cause)))}`, 2)),
+      : wrapped(`  ${oneLine(formatInEnglish(causeSentence(judgement.cause)))}`, 2)),
     ...diagnosis.chain.flatMap((link, at) => [
       ...wrapped(`  ${at + 1}. ${oneLine(formatInEnglish(link.sentence))}`, 5),
       ...indented((link.observations ?? []).map(formatObservation)),
@@ -56,7 +56,7 @@ export const formatDiagnosis = (
   ]),
   ...paragraph(
     'Clues',
-    clues.flatMap(({ sentence }) => wrapped(`  ${oneLine(formatInEnglish(sentence))}`, 4)),
+    listedClues(judgement, evidence).flatMap(({ sentence }) => wrapped(`  ${oneLine(formatInEnglish(sentence))}`, 4)),
   ),
   ...paragraph('New in the logs', quote(newMessages(evidence))),
   ...paragraph(

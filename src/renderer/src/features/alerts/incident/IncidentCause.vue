@@ -10,7 +10,7 @@ import {
   type Diagnosis,
 } from '#contract/diagnosis'
 import type { Incident } from '#contract/incidents'
-import { causeQuotation, proofRows } from '#contract/judgement-fields'
+import { causeQuotation, listedClues, proofRows } from '#contract/judgement-fields'
 import { textOf } from '#core/base'
 import { useMessageFormatter } from '#renderer/composables'
 import { Panel } from '#renderer/ui'
@@ -39,6 +39,7 @@ const isExplained = computed(
     (cause.value !== null && !diagnosis.value.chain.some(({ kind }) => kind === cause.value?.kind)),
 )
 const claims = computed(() => proofRows(props.incident.judgement, evidence.value))
+const clues = computed(() => listedClues(props.incident.judgement, evidence.value))
 const quotations = computed(() => newMessages(evidence.value))
 /** The cluster whose logs need host access, unless setting that up is the next step anyway. */
 const withoutAccess = computed(() => {
@@ -97,9 +98,9 @@ const facts = computed(() => evidence.value?.members.flatMap(savedFacts) ?? [])
           </div>
         </li>
       </ol>
-      <details v-if="incident.judgement.clues?.length" :open="!isExplained" data-testid="clues">
+      <details v-if="clues.length > 0" open>
         <summary>{{ formatMessage({ key: 'field.clues', parameters: {} }) }}</summary>
-        <p v-for="({ sentence }, at) of incident.judgement.clues" :key="at">{{ formatMessage(sentence) }}</p>
+        <p v-for="({ sentence }, at) of clues" :key="at">{{ formatMessage(sentence) }}</p>
       </details>
       <details v-if="quotations.length > 0" :open="!root?.lineIds.length">
         <summary>{{ tr`New in the logs (${quotations.length})` }}</summary>

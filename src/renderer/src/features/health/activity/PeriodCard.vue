@@ -66,7 +66,7 @@ function copiedText(): string {
       <p class="verdict" :data-verdict="report.verdict" :aria-live="isSelected ? 'polite' : 'off'">
         {{ translate(fields.title) }}
       </p>
-      <RouterLink v-if="incident" class="q-link" :to="incidentRoute(incident)" data-testid="cause">{{
+      <RouterLink v-if="incident" class="q-link" :to="incidentRoute(incident)">{{
         causeMessages(incident.judgement).map(formatMessage).join(' ')
       }}</RouterLink>
       <ActivityFindings :findings="fields.lead ? [fields.lead] : []" :also="fields.also" />
