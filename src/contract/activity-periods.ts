@@ -52,13 +52,12 @@ export function activityOfIncident(incident: Incident, nowMs: number): ActivityS
   }
 }
 
-/** Returns the latest incident in which writes suffered during the period, if it has a cause or a clue. */
+/** Returns the latest incident in which writes suffered during the period. */
 export const explainingIncident = (incidents: readonly Incident[], { fromMs, toMs }: Span): Incident | undefined =>
   incidents
     .filter(({ sinceMs, untilMs }) => sinceMs < toMs && (untilMs ?? Infinity) > fromMs)
     .filter((each) => hasAlert(each, 'writes-slow') || each.judgement.writes.state !== 'unaffected')
-    .toSorted((one, other) => other.sinceMs - one.sinceMs)
-    .find(({ judgement }) => judgement.cause ?? judgement.clues?.[0])
+    .toSorted((one, other) => other.sinceMs - one.sinceMs)[0]
 
 /** Null unless the run has finished, and has made another member the leader. */
 export function activityOfRun({ plan, state, startedAtMs, endedAtMs }: Run, nowMs: number): ActivitySubject | null {

@@ -223,12 +223,6 @@ const clueMessage = ({ sentence }: JudgedCause): LocalizedMessage => ({
   rest: [sentence],
 })
 
-/** Returns the cause and, if that explains little, the first clue: for a place that has no fields. */
-export const causeMessages = ({ cause, clues: [clue] = [] }: Judgement): LocalizedMessage[] => [
-  ...(cause ? [{ ...message('field.cause.label'), rest: [cause.sentence] }] : []),
-  ...(clue && isUnexplained(cause) ? [clueMessage(clue)] : []),
-]
-
 function causeContent(
   { cause, proofs, clues: [clue] = [] }: Judgement,
   evidence: Evidence | null | undefined,
@@ -242,6 +236,12 @@ function causeContent(
   const value = cause?.sentence ?? message('field.unknown')
   if (detail) return { value, detail: quoted(detail) }
   return { value, ...(clue && isUnexplained(cause) && { detail: clueMessage(clue) }) }
+}
+
+/** Returns the field of the cause as one line. */
+export function causeLine(judgement: Judgement, evidence: Evidence | null | undefined, format: Format): string {
+  const [first = '', second = ''] = rowsOf(incidentFields(judgement, 0, evidence).slice(0, 1), format)[0] ?? []
+  return format(message('title.colon', { first, second }))
 }
 
 /** Returns what an incident did to one cluster: its outage, its new leader if it has one, and its loss. */

@@ -69,7 +69,6 @@ export const JUDGEMENT_MESSAGES = {
   'taken.rolled-back': t`rolled back`,
   'taken.incomplete': t`not completed`,
   'field.cause.quotation': t`“{text}”`,
-  'field.cause.label': t`Cause:`,
   'field.cause.clue': t`Clue:`,
   'field.cause.run': t`Quorate’s operation “{title}” had just run.`,
   'field.clues': t`Clues`,

@@ -189,3 +189,7 @@ test.each([
   const { slow } = watch.verdictOn('n1') ?? {}
   expect([slow?.holdup, slow?.statements, slow?.share]).toEqual(['own', undefined, share && expect.closeTo(share, 1)])
 })
+
+test('the latency of all writes is not that of a job, whose writes polls catch', () => {
+  expect(latencyIn(bucketsOf(working(1, 5_000, 0), 6, 0, 100))?.latencyMs).toBeLessThan(20)
+})

@@ -133,6 +133,11 @@ export function latencyIn(
     .flatMap((caught) => (caught.length > 0 ? { caught, count: countOf(caught), latencyMs: sampledMs(caught) } : []))
   let half = sumOf(groups, ({ count }) => count) / 2
   const middle = groups.sort((one, other) => one.latencyMs - other.latencyMs).find(({ count }) => (half -= count) < 0)
+  // Polls catch mostly the long writes. By Little's law, the mean is no more than the busy sessions allow.
+  const busyMs = BUCKET_MS * sumOf(clients, ({ active }) => sumOf(WAITS, (wait) => active[wait] ?? 0))
+  const boundMs = rounded(busyMs / writesIn(ofWriters))
+  if (middle && !areStatements(middle.caught) && boundMs > 0 && FACTOR.own * boundMs < middle.latencyMs)
+    return { basis: 'sampled', latencyMs: boundMs }
   if (middle)
     return {
       basis: 'sampled',

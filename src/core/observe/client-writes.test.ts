@@ -129,6 +129,13 @@ test.each([
   [{ progress: { committedAtMs: NOW } }, 'writes.go-on'],
   [{ progress: { committedAtMs: NOW - 60_000 } }, 'writes.idle'],
   [{ progress: { committedAtMs: NOW - 60_000, hasObstacle: true } }, 'writes.unconfirmed'],
+  [
+    {
+      progress: { committedAtMs: null, hasObstacle: true },
+      clientWrites: { silence: { sinceMs: 0, earlierPerSecond: 9 } },
+    },
+    'writes.unconfirmed',
+  ],
   [{ canary: CANARY }, 'writes.go-on'],
   [{ canary: CANARY, clientWrites: { isIdle: true } }, 'writes.idle'],
   [{ clientWrites: { slow: { ...SLOW, holdup: 'own', share: 0.1 } } }, 'writes.slow'],

@@ -2,7 +2,7 @@
  * What the errors of clients add to a cluster's state. The members are well and no failover would help, so this is
  * laid over the finished derivation, and whatever moves traffic or members goes by `ownWritesOf`.
  */
-import type { ClientFailure, ClusterMoment, NodeObservation, Writes } from '../observation'
+import type { ClientFailure, ClientWrites, ClusterMoment, NodeObservation, Writes } from '../observation'
 import { soleLeaderOf } from './groups'
 import { formatNames, message } from './message-builders'
 import { DEFAULT_LIMITS } from './rules'
@@ -107,10 +107,15 @@ function loginNotes(members: readonly NodeObservation[]): LocalizedMessage[] {
   return [message('clients.logins-failing', { names: formatNames(rejecting), ...errorsOf(rejecting[0].code, errors) })]
 }
 
+/** Clients whose writes wait have not left. */
+const silenceOf = ({ clientWrites, progress }: NodeObservation): ClientWrites['silence'] =>
+  progress?.hasObstacle ? undefined : clientWrites?.silence
+
 function idleNotes(members: readonly NodeObservation[]): LocalizedMessage[] {
-  const silent = members.flatMap(({ name, clientWrites }) =>
-    clientWrites?.silence ? { name, ...clientWrites.silence } : [],
-  )
+  const silent = members.flatMap((each) => {
+    const silence = silenceOf(each)
+    return silence ? { name: each.name, ...silence } : []
+  })
   const silence = {
     names: formatNames(silent),
     sinceAtMs: Math.max(...silent.map(({ sinceMs }) => sinceMs)),
@@ -126,8 +131,8 @@ const headed = (sentence: LocalizedMessage, key: string | undefined): LocalizedM
 /** Writes do not go on if no client makes any, and either the leader's writers have left or logins fail. */
 function withIdleClients(derived: ClusterDerivation, members: readonly NodeObservation[]): ClusterDerivation {
   const sentence = joinMessages(derived.sentence, ...idleNotes(members))
-  const { silence, failingLogins, coincidence } =
-    members.find(({ nodeId }) => nodeId === soleLeaderOf(derived))?.clientWrites ?? {}
+  const leader = members.find(({ nodeId }) => nodeId === soleLeaderOf(derived))
+  const [{ failingLogins, coincidence } = {}, silence] = [leader?.clientWrites, leader && silenceOf(leader)]
   const mayBeLockedOut = coincidence && failingLogins && derived.writes === 'accepted'
   return {
     ...derived,

@@ -28,3 +28,17 @@ test.each([
   })
   expect(verdicts.map((each) => each.isInDoubt)).toEqual([false, false, isInDoubt])
 })
+
+test.each([
+  ['stops them at once', Infinity, 3],
+  ['lets some through, and then stops them', 4, 32 + 15],
+])('a reason that holds commits and %s is a stall in due time', (_story, commitEvery, second) => {
+  const watch = new WritesWatch({ afterMs: -Infinity, atMs: -Infinity })
+  const stalls = Array.from({ length: 60 }, (_, at) => {
+    const sample = { atMs: 1_000 * at, restMs: 0, askAgain: () => undefined, suspect: () => undefined }
+    const waiting = [{ on: 'commit', reason: { rule: 'mariadb.flow-control-stall', afterMs: 3_000 } }] as const
+    const commits = Math.floor((Math.min(at, 32) + 2) / commitEvery) + Number(commitEvery < Infinity && at >= 32)
+    return watch.judge({ commits, waiting }, sample, true).findings.some(({ stops }) => stops === 'all')
+  })
+  expect(stalls.indexOf(true)).toBe(second)
+})

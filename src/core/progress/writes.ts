@@ -141,7 +141,11 @@ export class WritesWatch {
         ? oldestSinceMs
         : Math.max(this.#last.atMs, Math.min(oldestSinceMs, this.#seenSince(key, atMs, gapMs, lateMs)))
     const sinceMs = stillSince('commit', RETRY_GAP_MS)
-    const isEarly = reason?.afterMs !== undefined && atMs - stillSince(`rule ${reason.rule}`, 0) >= reason.afterMs
+    // A reason under which writes have completed may only throttle them, and gets the full patience.
+    const throttles =
+      reason?.rule !== undefined && this.#seenSince(`any ${reason.rule}`, atMs, RETRY_GAP_MS) < this.#last.afterMs
+    const isEarly =
+      reason?.afterMs !== undefined && atMs - stillSince(`rule ${reason.rule}`, 0) >= reason.afterMs && !throttles
     const isLasting = atMs - sinceMs >= PATIENCE_MS.writes
     const isConfirmed = commits === undefined ? isEarly : atMs - this.#firstAtMs >= PATIENCE_MS.confirmation
     if (isWriter && isConfirmed && (isEarly || isLasting))

@@ -13,8 +13,9 @@ import {
   type WordedFinding,
 } from '#contract/activity-fields'
 import { blockedMember, explainingIncident } from '#contract/activity-periods'
+import type { Span } from '#contract/availability'
 import { partIn } from '#contract/incident-groups'
-import { causeMessages } from '#contract/judgement-fields'
+import { causeLine } from '#contract/judgement-fields'
 import { PEAK_FIGURES, type PeakFigure } from '#contract/peaks'
 import { commandLine } from '#contract/receivers'
 import { endableBlocker } from '#contract/sessions'
@@ -26,7 +27,7 @@ import { isFitted, paint } from '../terminal/screen'
 import { wrapped } from '../terminal/wrap'
 import { incidentsBetween } from './alerts/find-incident'
 import { columnLines, tableLines } from './columns'
-import type { Context } from './context'
+import type { Calls, Context } from './context'
 import { defineCommand } from './define-command'
 import { EXIT } from './exit-codes'
 import { briefTime } from './local-time'
@@ -112,6 +113,17 @@ async function terminateLines(
   return wrapped(`To terminate the ${role}, session ${oneLine(who)}: ${pasteable(plan)}`, 2)
 }
 
+async function causeLines(calls: Calls, clusterId: string, period: Span): Promise<string[]> {
+  const incidents = await incidentsBetween(calls, clusterId, period.fromMs, period.toMs)
+  const incident = explainingIncident(
+    incidents.map((each) => partIn(each, clusterId)),
+    period,
+  )
+  if (incident === undefined) return []
+  const evidence = await calls.attempt('incidents.evidence', { incidentId: incident.id })
+  return wrapped(oneLine(causeLine(incident.judgement, evidence.ok ? evidence.value : null, formatInEnglish)), 2)
+}
+
 function formatActivity(cluster: string, { report, hasNames }: ReadReport, step: readonly string[]): string {
   const { title, lead, also, notes } = activityFields(report, briefTime)
   const { fromMs, toMs } = report.period
@@ -146,15 +158,7 @@ async function showActivity(
   const read = must(await readActivity(context.attempt, query, { member }))
   const name = clusterName(clusterId) ?? cluster
   const step = await terminateLines(context, { clusterId: query.clusterId, name }, blockedMember(read.report, nowMs))
-  const incidents = await incidentsBetween(context, query.clusterId, period.fromMs, period.toMs)
-  const { judgement } =
-    explainingIncident(
-      incidents.map((each) => partIn(each, query.clusterId)),
-      period,
-    ) ?? {}
-  const cause = (judgement ? causeMessages(judgement) : []).flatMap((each) =>
-    wrapped(oneLine(formatInEnglish(each)), 2),
-  )
+  const cause = await causeLines(context, query.clusterId, period)
   return printed(formatActivity(name, read, [...cause, ...step]), EXIT.ok, publicActivity(name, read))
 }
 

@@ -26,8 +26,8 @@ const { slackMs, leadMs, togetherMs } = TIMING
 export const GIVE_UP_MS = 100
 /** From this count on, an error is one that somebody keeps getting. */
 const RECURRENCES_MIN = 3
-/** A message explains the errors of clients from this share of them on. */
-const SIZE_SHARE_MIN = 0.2
+/** A message must make up a share of the clients' errors. One that is about as frequent may be of any kind. */
+const SIZE = { shareMin: 0.2, factorMax: 1.5 } as const
 /** How engines call replication, its roles and its logs. */
 const REPLICATION =
   /\b(?:replica\w*|primary|master|slave|standby|leader|follower|upstream|sync source|wal|oplog|(?:bin|relay )log|raft)\b/i
@@ -117,17 +117,20 @@ function failedStart<Each extends Novel>(all: readonly Each[], member: Member, i
 const recurs = ({ count, member, lastAtMs }: Novel, { sinceMs }: Case): boolean =>
   count >= RECURRENCES_MIN && member.downtime?.isOver !== false && lastAtMs >= sinceMs - slackMs
 
-/** False if the polls have counted far more errors than the message accounts for. */
-function isLargeEnough({ member: { clientErrorsPerSecond = 0, messages }, line, count, lastAtMs }: Novel): boolean {
-  const expected = (clientErrorsPerSecond * (lastAtMs - line.atMs)) / 1_000
-  return messages?.hasGaps === true || count >= SIZE_SHARE_MIN * expected
+/** Returns the share of the counted errors that the message accounts for. NaN if that is not known. */
+function shareOf({ member: { clientErrorsPerSecond, messages }, line, count, lastAtMs }: Novel): number {
+  if (clientErrorsPerSecond === undefined || messages?.hasGaps) return NaN
+  return (1_000 * count) / (clientErrorsPerSecond * (lastAtMs - line.atMs))
 }
+
+const isTooRare = (novel: Novel): boolean => shareOf(novel) < SIZE.shareMin
+const isAsFrequent = (novel: Novel): boolean => Math.abs(Math.log(shareOf(novel))) <= Math.log(SIZE.factorMax)
 
 function failsClients<Each extends Novel>(all: readonly Each[], member: Member, incident: Case): Each | undefined {
   if (incident.isAboutMember) return undefined
   const erring = all
     .filter((each) => recurs(each, incident) && each.line.phase === 'running' && each.line.kind !== 'peer-lost')
-    .filter(isLargeEnough)
+    .filter((each) => !isTooRare(each))
     .sort((one, other) => other.count - one.count)
   const ofKind = (...kinds: string[]): Each | undefined =>
     erring.find(({ line }) => kinds.includes(clientErrorOf(line) ?? ''))
@@ -135,7 +138,8 @@ function failsClients<Each extends Novel>(all: readonly Each[], member: Member, 
   // Files measure nothing, so only a failed statement shows there that an application is affected.
   if (incident.isFromFiles) return write ?? erring.find(({ line }) => isError(line) && isOfClient(line))
   // A rejected login, a conflict or a failed read stops no writes, unless the polls have measured such a failure.
-  if (member.clientsFail === 'requests') return write ?? ofKind('conflict', 'other')
+  if (member.clientsFail === 'requests')
+    return write ?? ofKind('conflict', 'other') ?? erring.find((each) => isError(each.line) && isAsFrequent(each))
   return write ?? (member.clientsFail === 'logins' || shows(incident, 'connections') ? ofKind('login') : undefined)
 }
 

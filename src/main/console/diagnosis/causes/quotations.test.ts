@@ -311,6 +311,12 @@ describe('a new line stands in for the cause only through a link to the symptom'
       { member: { clientsFail: 'requests' } },
       undefined,
     ],
+    [
+      'ended sessions that are as frequent as the counted errors',
+      series(0, 30, 'FATAL:  odd'),
+      { member: { clientsFail: 'requests', clientErrorsPerSecond: 1 } },
+      'clients',
+    ],
     ['an error that replication keeps getting', series(0, 30, SLOT, 5), LAGGING, 'replicas'],
     ['clients that keep hanging up while a replica lags', series(0, 30, RESET), LAGGING, undefined],
   ])('%s', async (_, log, setup, link) => {

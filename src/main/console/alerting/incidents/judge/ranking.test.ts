@@ -77,7 +77,7 @@ test('coincidences are clues, the most telling first', () => {
     metric: 'command.reload',
     sentence: { key: 'change.reload', parameters: {} },
   })
-  const record = recordWith([reload, changeOf('work_mem', { atMs: SINCE_MS - 600_000 }), TABLE])
+  const record = recordWith([reload, changeOf('work_mem', { atMs: SINCE_MS - 600_000 }), { ...TABLE, afterMs: 0 }])
   const precedingRun = { atMs: SINCE_MS - 5_000, title: { en: 'Restart', 'zh-CN': '重启' } }
   const { cause, clues } = judge({ ...record, facts: { ...record.facts!, precedingRun } })
   expect([cause?.kind, clues?.map(({ kind }) => kind)]).toEqual([BLOCKED, ['schema-changed', 'command-changed', 'run']])

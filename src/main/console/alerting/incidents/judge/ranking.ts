@@ -32,10 +32,11 @@ const mayBeCause = ({ tests }: Candidate): boolean =>
 /** The symptom itself, which takes no test of onset, is no clue. */
 const isClue = ({ tests }: Candidate): boolean => 'onset' in tests && tests.onset !== false && tests.place !== false
 
-/** Of equals, the first is taken. */
+/** Of equal causes, the first is taken. Clues keep their order, since onset and place alone prove nothing. */
 export function ranked(candidates: readonly Candidate[]): { cause: Candidate | undefined; clues: JudgedCause[] } {
-  const sorted = candidates.toSorted((one, other) => passedBy(other) - passedBy(one))
-  const cause = sorted.find(mayBeCause)
-  const clues = sorted.flatMap((each) => (each !== cause && isClue(each) && each.claim.value) || [])
-  return { cause, clues: clues.slice(0, CLUES_MAX) }
+  const [cause] = candidates.filter(mayBeCause).sort((one, other) => passedBy(other) - passedBy(one))
+  const clues = candidates
+    .filter((each) => each !== cause && isClue(each))
+    .sort((one, other) => Number(mayBeCause(other)) - Number(mayBeCause(one)))
+  return { cause, clues: clues.flatMap(({ claim }) => claim.value ?? []).slice(0, CLUES_MAX) }
 }

@@ -15,6 +15,7 @@ test.each<[string, string, ...Partial<Work>[]]>([
   ['one write meets a lock', 'uncertain', {}, { running: 1, begun: 1 }, {}],
   ['writes queue while reads go on', 'uncertain', {}, { running: 5, begun: 5 }, { rowsRead: 7 }],
   ['a queue is there at first', 'uncertain', { running: 9 }],
+  ['a queue stands, and then reads go on', 'uncertain', { running: 4 }, {}, { rowsRead: 7 }],
   ['the queue drains', 'none', {}, { running: 5, begun: 5 }, { running: 0 }],
   ['sessions wait for an advisory lock', 'none', {}, { running: 9 }, { begun: 1, prepares: 2, commits: 1 }, {}],
   ['bulk loads run', 'none', {}, { running: 4, begun: 4 }, { rowsChanged: 9_000 }],

@@ -23,6 +23,8 @@ export class HiddenWaits {
   #others = 0
   #writes = 0
   #committing = 0
+  /** Those that were seen to stand still, with no change since. What others read says nothing of them. */
+  #still = 0
 
   /** Call it once per poll. */
   infer(now: Work): WaitingWrites[] {
@@ -38,11 +40,14 @@ export class HiddenWaits {
       this.#committing = Math.min(running, this.#committing + arrived(rise('prepares')))
     }
     this.#others = Math.min(running, this.#others + arrived(rise('running') - rise('begun')))
+    this.#still = rise('commits') > 0 || isChanging ? 0 : Math.min(this.#still, running)
     if (rise('commits') > 0) return []
 
     const reason = { detail: `Threads_running ${running}; GRANT PROCESS shows their states` }
     if (this.#committing > 1) return [{ on: 'commit', count: this.#committing, reason }]
-    const isStill = rise('rowsRead') === 0 && (this.#writes > 0 || running - this.#others >= SUSPECTS_MIN)
+    const suspects = rise('rowsRead') === 0 ? running - this.#others : 0
+    if (before !== now && !isChanging) this.#still = Math.max(this.#still, suspects)
+    const isStill = (rise('rowsRead') === 0 && this.#writes > 0) || Math.max(suspects, this.#still) >= SUSPECTS_MIN
     return this.#committing > 0 || (!isChanging && (this.#writes > 1 || isStill))
       ? [{ on: 'commit', isUncertain: true, reason }]
       : []

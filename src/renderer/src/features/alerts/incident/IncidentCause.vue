@@ -18,7 +18,7 @@ import HostAccessButton from '#renderer/components/hosts/HostAccessButton.vue'
 import QuotedLines from '#renderer/components/incidents/QuotedLines.vue'
 import { tr, translate } from '#renderer/ui/i18n'
 import Observed from './Observed.vue'
-import type { SavedEvidence } from './useEvidence'
+import type { SavedEvidence } from '#renderer/composables/incidents/useEvidence'
 
 const props = defineProps<{ incident: Incident; saved: SavedEvidence }>()
 const NO_DIAGNOSIS: Diagnosis = { chain: [], unread: [], savedLines: 0 }

@@ -19,7 +19,7 @@ import IncidentTools from './IncidentTools.vue'
 import LostWrites from './LostWrites.vue'
 import NextStep from './NextStep.vue'
 import StillToRepair from './StillToRepair.vue'
-import { useEvidence } from './useEvidence'
+import { useEvidence } from '#renderer/composables/incidents/useEvidence'
 import WriteBars from './WriteBars.vue'
 
 /** With `whole`, `row` is one cluster's part of that incident. */

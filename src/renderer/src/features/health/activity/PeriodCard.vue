@@ -5,14 +5,13 @@ import { useRouter } from 'vue-router'
 import type { ActivityReport } from '#contract/activity'
 import { activityFields, ALSO_IN_PERIOD, type WordedFinding } from '#contract/activity-fields'
 import { blockedMember, explainingIncident } from '#contract/activity-periods'
-import { causeMessages } from '#contract/judgement-fields'
 import ActivityFindings from '#renderer/components/activity/ActivityFindings.vue'
 import VerbButton from '#renderer/components/operations/VerbButton.vue'
-import { useAccess, useClusters, useFormat, useIncidents, useMessageFormatter, useTime } from '#renderer/composables'
+import { useAccess, useClusters, useFormat, useIncidents, useTime } from '#renderer/composables'
 import type { TimeRange } from '#renderer/composables/charts/range'
-import { incidentRoute } from '#renderer/composables/incidents/useIncidentText'
 import { Button, CopyButton, Panel } from '#renderer/ui'
 import { tr, translate } from '#renderer/ui/i18n'
+import PeriodCause from './PeriodCause.vue'
 
 const props = defineProps<{
   clusterId: string
@@ -30,7 +29,7 @@ const heading = computed(() => (props.isSelected || !time.isLive ? spanText(prop
 const against = computed(() => tr`Compared with ${spanText(props.report.before)}`)
 const hasLogs = computed(() => access.canQuote(props.clusterId) && clusters.byId(props.clusterId)?.isManaged === false)
 const blocked = computed(() => (time.isLive ? blockedMember(props.report, time.atMs) : undefined))
-const [incidents, formatMessage] = [useIncidents(), useMessageFormatter()]
+const incidents = useIncidents()
 const incident = computed(() => explainingIncident(incidents.partsOf(props.clusterId), props.report.period))
 
 function openLogs(): void {
@@ -66,9 +65,7 @@ function copiedText(): string {
       <p class="verdict" :data-verdict="report.verdict" :aria-live="isSelected ? 'polite' : 'off'">
         {{ translate(fields.title) }}
       </p>
-      <RouterLink v-if="incident" class="q-link" :to="incidentRoute(incident)">{{
-        causeMessages(incident.judgement).map(formatMessage).join(' ')
-      }}</RouterLink>
+      <PeriodCause v-if="incident" :key="incident.id" :incident="incident" />
       <ActivityFindings :findings="fields.lead ? [fields.lead] : []" :also="fields.also" />
       <p v-for="note of fields.notes" :key="note.en" class="faint">{{ translate(note) }}</p>
       <div class="q-row foot">

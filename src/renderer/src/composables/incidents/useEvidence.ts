@@ -2,7 +2,10 @@
 import { computed, reactive, watch, type Ref } from 'vue'
 import { visibleEvidence } from '#contract/diagnosis'
 import { affectedClusterIds, type Incident } from '#contract/incidents'
-import { useAccess, useConsole, useRequest, useTime } from '#renderer/composables'
+import { useConsole } from '../connection/console'
+import { useRequest } from '../connection/useRequest'
+import { useAccess } from '../system/access'
+import { useTime } from '../time/time'
 
 /** The counts of an open incident grow while its diagnosis stays the same. */
 const REFRESH_MS = 15_000
