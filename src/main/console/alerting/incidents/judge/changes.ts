@@ -6,6 +6,7 @@ import { UNIT_MS } from '#core/base'
 import type { LocalizedMessage } from '#core/observe'
 import { ERRORS_ROSE } from '#core/observe/client-writes'
 import { isSlowness } from '#core/observe/slow-writes'
+import { TIMING } from '#console/diagnosis/causes/capture'
 import { isNamedIn, kinshipOf } from '#console/diagnosis/changes/naming'
 import { formatInEnglish } from '#console/engines/messages'
 import { alertRuleAdvising, namesSetting, traitsOf } from '#console/engines/rule-records'
@@ -13,7 +14,7 @@ import type { Account } from '../account'
 import { firstPolledMs } from '../write-stops'
 import { proof } from './claims'
 import type { Facts } from './facts'
-import { tested, type Candidate } from './ranking'
+import { tested, type Candidate, type Tests } from './ranking'
 import { open, operation, step, type Choice } from './steps'
 
 /** Open sessions may keep a setting for a while, and a slowdown is noticed only after half of this. */
@@ -49,6 +50,13 @@ function changeOf(run: NonNullable<Facts['precedingRun']>): IncidentChange {
   return { kind: 'run', metric: '', nodeId: null, atMs: run.atMs, sentence }
 }
 
+/** What has changed since is a consequence or a repair. */
+function onsetOf({ atMs, afterMs = atMs }: IncidentChange, onsetMs: number, isStartUnknown = false): Tests['onset'] {
+  if (afterMs > onsetMs + TIMING.leadMs) return false
+  if (atMs < onsetMs - ONSET_MS) return isStartUnknown ? undefined : false
+  return afterMs >= onsetMs - ONSET_MS || undefined
+}
+
 /** Of those that pass the same tests, the most telling comes first. */
 export function changeCandidatesOf(account: Account): Candidate[] {
   const { clusterId, head, facts, isStartUnknown } = account
@@ -63,11 +71,9 @@ export function changeCandidatesOf(account: Account): Candidate[] {
   return [...changesBefore(account), ...(facts?.precedingRun ? [changeOf(facts.precedingRun)] : [])]
     .sort((one, other) => weightOf(other) - weightOf(one))
     .map((change) => {
-      const { kind, nodeId, sentence, atMs, afterMs = atMs } = change
-      const isOld = atMs < onsetMs - ONSET_MS
-      const isDated = isOld ? !isStartUnknown : afterMs >= onsetMs - ONSET_MS
+      const { kind, nodeId, sentence, atMs } = change
       return tested({ kind, clusterId, sentence }, proof(account, atMs, sentence), {
-        onset: isDated ? !isOld : undefined,
+        onset: onsetOf(change, onsetMs, isStartUnknown),
         place: nodeId === null || (sufferingIds.length > 0 ? sufferingIds.includes(nodeId) : undefined),
         fit: fits(account, change, symptom) || undefined,
       })

@@ -28,6 +28,7 @@ test.each([
   ['does not fit', changeOf('work_mem'), BLOCKED],
   ['fits another symptom', changeOf('max_connections'), BLOCKED],
   ['is old', changeOf('synchronous_standby_names', { atMs: SINCE_MS - 600_000 }), BLOCKED],
+  ['came later', changeOf('synchronous_standby_names', { atMs: SINCE_MS + 30_000 }), BLOCKED],
   ['is on a bystander', changeOf('synchronous_standby_names', { nodeId: 'id-pg3' }), BLOCKED],
 ])('a changed setting that %s', (_what, change, kind) => {
   expect(judged([change]).cause?.kind).toBe(kind)
