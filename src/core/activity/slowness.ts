@@ -24,8 +24,8 @@ const USUAL_SHARE = 0.2
 const BASELINE_MIN = 2
 /** Without a baseline, a faster write may be as usual, as with a distant standby. */
 const NEVER_USUAL_MS = 400
-/** The same for the mean of all of a member's writes, apart from their waits for standbys. */
-const NEVER_USUAL_MEAN_MS = 100
+/** The same for the mean of all of a member's writes, if they are too many for one hiccup to have raised it. */
+const NEVER_USUAL_MEAN = { ms: 100, writes: 20 } as const
 /** One long statement is a job, and no slowdown. */
 const WRITES_MIN = 3
 /** Other writes go on if they keep this rate, and this share of their earlier one. */
@@ -306,7 +306,8 @@ function measuredSlowness(
   const timedIn = (bucket: ActivityBucket): TimedWrites | undefined => (name ? clientIn(bucket, name) : bucket)?.timed
   const seen = seenIn(period, timedIn)
   const timed = seen.map(({ value }) => value)
-  if (sumOf(timed, ({ count }) => count) < WRITES_MIN) return null
+  const writes = sumOf(timed, ({ count }) => count)
+  if (writes < WRITES_MIN) return null
   const isStandby = 2 * sumOf(timed, ({ standbyMs = 0 }) => standbyMs) > sumOf(timed, ({ totalMs }) => totalMs)
   const holdup = isStandby ? 'standby' : 'own'
   const earlier = seenIn(before, timedIn).map(({ value }) => meanMs([value]))
@@ -315,7 +316,7 @@ function measuredSlowness(
   if (name && usualMs === undefined && before.length >= BASELINE_MIN) return null
   // Some drivers report waits for standbys only while they are slow.
   const wasFast = isStandby && before.length >= BASELINE_MIN
-  const neverUsualMs = isStandby || name ? NEVER_USUAL_MS : NEVER_USUAL_MEAN_MS
+  const neverUsualMs = isStandby || name || writes < NEVER_USUAL_MEAN.writes ? NEVER_USUAL_MS : NEVER_USUAL_MEAN.ms
   const leastMs = usualMs === undefined ? (wasFast ? SLOW_MS : neverUsualMs) : FACTOR[holdup] * usualMs
   const latencyMs = meanMs(timed)
   if (latencyMs < leastMs) return null
@@ -328,7 +329,7 @@ function measuredSlowness(
     ...(name && { client: { application: name.application, user: name.user } }),
     basis: 'measured',
     latencyMs,
-    ...(isPartial && extentOf([{ share: sumOf(timed, ({ count }) => count) / writesIn(period) }])),
+    ...(isPartial && extentOf([{ share: writes / writesIn(period) }])),
     ...(usualMs !== undefined && { usualMs }),
   }
 }
