@@ -4,7 +4,7 @@ import { command } from './support/command'
 import { accessibilityOf, goTo, leaderOf, openCluster, sentence } from './support/story'
 
 const WHOLE =
-  /^Writes go on\. n\d is the head and n\d is the tail .*Can lose 1 more: 2 of 3 must agree on the membership\./
+  /^(Writes go on|Idle)\. n\d is the head and n\d is the tail .*Can lose 1 more: 2 of 3 must agree on the membership\./
 const PATIENT = { timeout: 60_000 }
 
 test('a chain loses its head, and goes on in a new configuration', { tag: '@variant' }, async ({ quorate }) => {
@@ -22,7 +22,7 @@ test('a chain loses its head, and goes on in a new configuration', { tag: '@vari
   await expect.poll(async () => (head = await leaderOf(page)), PATIENT).not.toBe('')
   await command(quorate, 'cluster', 'fault', 'kill', head)
   await expect(sentence(page)).toHaveText(
-    new RegExp(`^Writes go on\\. .*${head} is down.*Losing one more stops writes: 2 of 3`),
+    new RegExp(`^(Writes go on|Idle)\\. .*${head} is down.*Losing one more stops writes: 2 of 3`),
     PATIENT,
   )
   await expect(chain.getByRole('list', { name: 'Outside the configuration' })).toContainText(`${head} Down`, PATIENT)

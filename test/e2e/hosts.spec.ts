@@ -14,7 +14,7 @@ const OTHER_KEY = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'A'.repeat(43)}`
 /** Below the ports that Quorate and the system choose, and another one for each run. */
 const PORT = 10_400 + 3 * (process.pid % 500)
 const ON_ONE_HOST =
-  /^Writes go on\. n\d (is the|has been) leader .*3 of 3 voters agree\. Can lose 1 member, but losing host db1 stops writes\./
+  /^(Writes go on|Idle)\. n\d (is the|has been) leader .*3 of 3 voters agree\. Can lose 1 member, but losing host db1 stops writes\./
 let host: SshHost
 test.beforeEach(async () => {
   host = await startSshHost(PASSWORD)

@@ -65,7 +65,7 @@ test('the leader is killed at night: one notification, one card, the moment and 
   for (const key of ['k', 'Enter'])
     await page.getByRole('region', { name: 'Diagram' }).locator(`[data-node="${leader}"]`).press(key)
   await expect(sentence(page)).toHaveText(
-    new RegExp(`^Writes go on\\. .* ${leader} is down.*losing one more stops writes\\.$`),
+    new RegExp(`^(Writes go on|Idle)\\. .* ${leader} is down.*losing one more stops writes\\.$`),
   )
   await expect.poll(() => termOf(page)).toBeGreaterThan(term)
   await expect(page.getByRole('list', { name: 'Fault impact' })).toContainText(

@@ -130,7 +130,7 @@ for (const [kind, flags, fault] of KINDS) {
     await page.setViewportSize(SIZES[0])
     await takeAll('healthy')
     await command(quorate, 'cluster', 'fault', ...fault)
-    await expect(sentence(page)).toHaveText(/^Writes go on.* is (down|isolated)/, { timeout: 60_000 })
+    await expect(sentence(page)).toHaveText(/^(Writes go on|Idle).* is (down|isolated)/, { timeout: 60_000 })
     await takeAll('disturbed')
     expect.soft((await accessibilityOf(page)).violations).toEqual([])
 

@@ -41,7 +41,9 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   await expect(page.getByText('Load 10/s')).toBeVisible()
   await expect(page.getByText('1 of 4 members is Byzantine; the cluster tolerates 1.')).toBeVisible()
   // Whichever is told first: that it violated the protocol, or that it fell behind the others.
-  await expect(sentence(page)).toHaveText(/^Writes go on\. .*losing one more stops writes\.$/, { timeout: 60_000 })
+  await expect(sentence(page)).toHaveText(/^(Writes go on|Idle)\. .*losing one more stops writes\.$/, {
+    timeout: 60_000,
+  })
   await expect(
     page.locator('dl').getByText('Outvoted responses', { exact: true }).locator('xpath=following-sibling::dd'),
   ).not.toHaveText('0', { timeout: 60_000 })

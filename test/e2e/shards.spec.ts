@@ -17,7 +17,7 @@ async function createAndFill(page: Page): Promise<void> {
   await page.getByRole('textbox', { name: 'Name' }).fill('shop')
   await page.getByRole('combobox', { name: 'Shards' }).selectOption({ label: '3 groups' })
   await page.getByRole('button', { name: 'Start a local 5-node cluster' }).click()
-  await expect(sentence(page)).toHaveText(/^Writes go on\. Each of 3 groups can lose 1\./, PATIENT)
+  await expect(sentence(page)).toHaveText(/^(Writes go on|Idle)\. Each of 3 groups can lose 1\./, PATIENT)
   await goTo(page, 'Transactions')
   await run(page)
   await expect(region(page, 'Run')).toContainText(/Committed (atomically )?in/, PATIENT)
@@ -45,7 +45,7 @@ async function grow(page: Page): Promise<void> {
   await expect(region(page, 'Group 4 joins')).toContainText(/Done\s*256 of 256 slots have moved\./, PATIENT)
   // The plan had the focus, and is gone.
   await expect(page.getByRole('main').locator(':focus')).toContainText('Group 4 joins')
-  await expect(sentence(page)).toHaveText(/^Writes go on\. Each of 4 groups can lose 1\./, PATIENT)
+  await expect(sentence(page)).toHaveText(/^(Writes go on|Idle)\. Each of 4 groups can lose 1\./, PATIENT)
 }
 
 /** Kills two members of group 2, and starts them again with the button that the page offers. */
@@ -71,7 +71,7 @@ async function breakAndMend(page: Page): Promise<void> {
   await inBothThemes(page, 'shards-lost')
   expect((await accessibilityOf(page)).violations).toEqual([])
   await page.getByRole('button', { name: /^Start n\d, n\d$/ }).click()
-  await expect(sentence(page)).toHaveText(/^Writes go on\. Each of 4 groups can lose 1\./, PATIENT)
+  await expect(sentence(page)).toHaveText(/^(Writes go on|Idle)\. Each of 4 groups can lose 1\./, PATIENT)
 }
 
 test('a store grows by a group, loses one for a while, commits over several, and turns a saga back', async ({

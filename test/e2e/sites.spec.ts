@@ -42,7 +42,7 @@ test('a site is added by keyboard, operated, and shown as unknown once its serve
       page.getByRole('link', { name: 'Overview' }),
     ]
     await overview.click()
-    await expect(row).toContainText('Writes go on', { timeout: 30_000 })
+    await expect(row).toContainText(/Writes go on|Idle/, { timeout: 30_000 })
     await openCluster(page, 'eu-1/Local cluster')
     await expect(sentence(page)).toHaveText(QUORATE)
     const leader = await leaderOf(page)

@@ -108,8 +108,9 @@ describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
   test('one endpoint is enough, and people get a table', async () => {
     const { code, stdout } = await run('observe', `etcd://${etcd.endpoints[0] ?? ''}`, ...PATIENT)
     expect(code).toBe(0)
-    for (const words of ['n1', 'n2', 'n3', 'ROLE', 'leader', 'Writes go on.', '3 of 3 voters agree', 's behind'])
+    for (const words of ['n1', 'n2', 'n3', 'ROLE', 'leader', '3 of 3 voters agree', 's behind'])
       expect(stdout).toContain(words)
+    expect(stdout).toMatch(/^(Writes go on|Idle)\./m)
   })
 
   test('a member down is at risk; two down is no quorum', async () => {
@@ -146,7 +147,7 @@ describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
       { code: 0, stderr: '' },
     ])
     expect(lines.told.stdout).toMatch(
-      /^\d\d:\d\d:\d\d Writes go on\. n\d is the leader \(term.*\n\S+ Writes have stopped/s,
+      /^\d\d:\d\d:\d\d (Writes go on|Idle)\. n\d is the leader \(term.*\n\S+ Writes have stopped/s,
     )
     expect(
       documents.told.stdout

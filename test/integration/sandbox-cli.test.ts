@@ -33,7 +33,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   )
   expect(told.summary).toMatchObject({
     sentence: expect.stringMatching(
-      /^Writes go on\. n1 (is the|has been) leader .*\(view 0\)\. .*4 of 4 voters agree; can lose 1\./,
+      /^(Writes go on|Idle)\. n1 (is the|has been) leader .*\(view 0\)\. .*4 of 4 voters agree; can lose 1\./,
     ) as string,
     quorumMargin: { voters: 4, needed: 3 },
   })

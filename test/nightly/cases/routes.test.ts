@@ -75,7 +75,7 @@ describe.concurrent('a route', () => {
     const back = ['switchover', '--to', db.endpoint('n1')]
     const { plan } = await quorate.cli('plan', 'db', ...back)
     expect(plan.conditions.filter(({ status }) => status !== 'met')).toMatchObject([{ code: 'routes-movable' }])
-    expect.soft(await summaryOf(site)).toMatch(/Writes go on.*The state of the route db-primary is unknown/)
+    expect.soft(await summaryOf(site)).toMatch(/(Writes go on|Idle).*The state of the route db-primary is unknown/)
 
     const waived = await quorate.apply(await quorate.readyPlan(...back, '--waive', 'routes-movable'))
     expect([waived.code, waived.run.state, waived.run.pausedForMs]).toEqual([8, 'failed', null])

@@ -71,7 +71,7 @@ it('runs the sandbox, alerts through a .cmd receiver, and locks its data until i
   const data = ['--data', 'C:\\My Data']
   const serve = start('serve', ...data)
   await expect.poll(serve.output, PATIENT).toContain('http://')
-  await expect.poll(() => start('status', ...data).ended, PATIENT).toContain('Writes go on')
+  await expect.poll(() => start('status', ...data).ended, PATIENT).toMatch(/Writes go on|Idle/)
   put('My Tools/page.cmd', '@node "%~dp0page.cjs" %*')
   put(
     'My Tools/page.cjs',

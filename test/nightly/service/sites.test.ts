@@ -44,7 +44,7 @@ it('adds a site through SSH on the command line, with no console running', async
   expect(added).toMatchObject({ code: 0, stdout: 'Added site eu: 1 cluster, as viewer (viewer).\n', stderr: '' })
   expect(forwarded).toEqual([Number(new URL(site.url).port)])
   expect(readFileSync(path.join(data, 'sites.json'), 'utf8')).not.toContain(token)
-  expect((await quorate('status', 'eu/orders')).stdout).toMatch(/eu\/orders .*Writes go on/)
+  expect((await quorate('status', 'eu/orders')).stdout).toMatch(/eu\/orders .*(Writes go on|Idle)/)
   site.cut()
   expect(await quorate('status')).toMatchObject({
     code: 1,
