@@ -190,7 +190,7 @@ export const accountSchema = v.object({
     }),
   ),
   diagnosis: v.exactOptional(diagnosisSchema),
-  /** The metrics that deviated before it. */
+  /** The metrics that deviated before it. Earlier releases stored changed parameters here too. */
   changedFirst: v.exactOptional(v.array(changeSchema)),
   /** What had changed on the members before it. */
   comparison: v.exactOptional(

@@ -49,7 +49,6 @@ export const incidentRecordSchema = v.object({
   counts: v.object(v.entriesFromList(INCIDENT_PART_KINDS, number)),
   notes: v.exactOptional(v.array(incidentNoteSchema)),
   acknowledgements: v.exactOptional(v.array(acknowledgementSchema)),
-  /** The metrics that deviated. Earlier releases stored changed parameters here too. */
   paging: v.exactOptional(pagingSchema),
   /** Until then its card stays open, also after `untilMs`. Earlier releases closed it. */
   staysOpen: flag,

@@ -57,7 +57,7 @@ export interface Diagnosis extends Partial<LongReads> {
 export const keepsAborting = ({ transactions }: Status): boolean =>
   (transactions?.aborted ?? 0n) >= (transactions?.committed ?? 0n) + 3n
 
-/** True if some transaction is old, and a session runs a statement that is none of its client's writes. */
+/** True if there is a long-running transaction, and an active session is running something other than a write. */
 function mayReadLong({ sessions, activity, nowMs }: Status): boolean {
   if (!activity || nowMs - (sessions?.transactionSinceMs ?? nowMs) < ACTIVITY_LIMITS.longReadMs) return false
   return activity.clients.slice(1).some((client) =>
